@@ -385,8 +385,9 @@ export class Agent {
   #route(): void {
     const { cluster, config, clock, book } = this.#parts;
     const nowMs = clock.monotonicMs();
-    this.#routes.set(
-      routeOf({
+    this.#routes.set({
+      clusterId: config.clusterId,
+      ...routeOf({
         state: cluster.state,
         // By address: a proxy that asked DNS would need it for every client.
         peers: config.peers.map((p) => ({ ...p, host: book?.of(p.host) ?? p.host })),
@@ -396,7 +397,7 @@ export class Agent {
         activeSite: isStandby(cluster.state) ? cluster.state.site?.peer : undefined,
         lateMs: this.#coordinator.lateMs + this.#absence.lately(nowMs),
       }),
-    );
+    });
   }
 }
 

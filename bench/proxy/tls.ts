@@ -103,10 +103,22 @@ async function move(): Promise<void> {
 }
 
 async function memory(): Promise<void> {
-  const { length } = await start(false, Number(values.idle));
-  const status = readFileSync(`/proc/${children.at(-1)?.pid}/status`, 'utf8');
-  const peak = Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024;
-  print(`${length} idle sessions: at most ${peak.toFixed(0)} MiB resident`);
+  const peak = (): string => {
+    const status = readFileSync(`/proc/${children.at(-1)?.pid}/status`, 'utf8');
+    return `at most ${Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) >> 10} MiB resident`;
+  };
+  const relayed = await start(true, Number(values.idle));
+  print(`${relayed.length} idle sessions of the relay: ${peak()}`);
+  for (const client of relayed) await client.end();
+  const clients = await start(false, relayed.length);
+  print(`${clients.length} idle sessions of the proxy: ${peak()}`);
+  const beganAtMs = performance.now();
+  const leftMs = await switchOver();
+  for (const client of clients) await client.ping();
+  const allMs = performance.now() - beganAtMs;
+  print(
+    `they left after ${leftMs.toFixed(0)} ms and answered after ${allMs.toFixed(0)} ms, with ${peak()}`,
+  );
 }
 
 try {

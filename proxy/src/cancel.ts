@@ -6,7 +6,7 @@
 import { connect } from 'node:net';
 import type { LocateSessionAnswer } from '@radondb/api/agent-protocol';
 import { RELAY_PORT } from '@radondb/api/proxy';
-import type { Backend } from './backend.ts';
+import type { Backend, ProxyKind } from './backend.ts';
 import { query } from './protocol/commands.ts';
 import { Refusal } from './protocol/refusal.ts';
 import type { Kill } from './protocol/traits.ts';
@@ -31,7 +31,12 @@ const KILL_MS = 2_000;
  * @param asked the ID in the statement, and the member that the killer is connected to
  * @returns the connection to kill, or why there is none for certain
  */
-export function targetOf(asked: Target, user: string | null, located: Located): Target | string {
+export function targetOf(
+  asked: Target,
+  user: string | null,
+  located: Located,
+  kind: ProxyKind,
+): Target | string {
   const all = [...located].flatMap(([member, found]) =>
     (found ?? []).map((session) => ({ member, ...session })),
   );
@@ -40,6 +45,7 @@ export function targetOf(asked: Target, user: string | null, located: Located): 
     return more.length === 0 ? { member: named.member, id: named.id } : 'several sessions have it';
   const [silent] = [...located].find(([, found]) => found === null) ?? [];
   if (silent !== undefined) return `${silent} does not answer`;
+  if (kind === 'replicas') return 'no session has it, and the read port accepts no ID of a server';
   // The ID is from CONNECTION_ID() or a process list, perhaps on another member or before a move.
   const others = all.filter(({ member, id }) => member !== asked.member || id !== asked.id);
   const isAmbiguous = others.some((it) => user === null || it.user === user);
@@ -52,17 +58,22 @@ export function targetOf(asked: Target, user: string | null, located: Located): 
  */
 export async function redirectKill(
   { scope, id }: Kill,
-  killer: { readonly session: Session; readonly member: string },
+  killer: { readonly session: Session; readonly member: string; readonly kind: ProxyKind },
   members: ReadonlyMap<string, Backend | null>,
   termination: Termination,
 ): Promise<string> {
-  const { session, member } = killer;
+  if (id === null)
+    return signalSql(
+      ER_NO_SUCH_THREAD,
+      'Through the proxy, KILL must be a single statement with a literal ID',
+    );
+  const { session, member, kind } = killer;
   const ask = async (name: string) => {
     const answer = await termination.locate(name, id).catch(() => null);
     return [name, answer?.sessions ?? null] as const;
   };
   const located = new Map(await Promise.all([...members.keys()].map(ask)));
-  const target = targetOf({ member, id }, session.conversation.handshake.user, located);
+  const target = targetOf({ member, id }, session.conversation.handshake.user, located, kind);
   const refuse = (why: string): string =>
     signalSql(ER_NO_SUCH_THREAD, `Cannot kill ID ${id} through the proxy: ${why}`);
   if (typeof target === 'string') return refuse(target);

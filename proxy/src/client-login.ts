@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import type { SecureVersion } from 'node:tls';
 import type { Conversation } from './protocol/conversation.ts';
 import {
+  CLIENT_COMPRESS,
   CLIENT_PLUGIN_AUTH,
   CLIENT_SESSION_TRACK,
   CLIENT_SSL,
@@ -58,6 +59,7 @@ export class ClientLogin {
     conversation.handshake.fromServer(offer);
     const first = await this.#ask(offer, LOGIN_BYTES);
     if ((first.readUInt32LE() & CLIENT_SSL) === 0) {
+      requireNoCompression(first.readUInt32LE());
       first.writeInt32LE(first.readUInt32LE() & ~UNREADABLE_CAPABILITIES);
       this.client.unshift(packetOf(first, 1));
       return session;
@@ -65,6 +67,7 @@ export class ClientLogin {
     const secure = acceptTls(this.client, tlsForClients(by));
     this.client = secure;
     const login = readLogin(await this.#ask(null, LOGIN_BYTES));
+    requireNoCompression(login.capabilities);
     const version = secure.getProtocol() as SecureVersion;
     const password = await this.#password(login, nonce);
     secure.once('close', () => password.fill(0));
@@ -106,4 +109,11 @@ export class ClientLogin {
     this.#sequence += 1;
     return (await readPacket(this.client, mostBytes)).payload;
   }
+}
+
+/** PHP's mysqlnd compresses even if the greeting does not offer it. */
+function requireNoCompression(capabilities: number): void {
+  if ((capabilities & CLIENT_COMPRESS) === 0) return;
+  const text = 'The proxy does not support compression. Turn it off, or use the Service NAME-any';
+  throw new Refusal(ERRORS.badHandshake, text);
 }

@@ -4,18 +4,20 @@ import { type Backend, isStandbyWrite, type ProxyKind, whyNoServer } from './bac
 import { ClientLogin } from './client-login.ts';
 import { DialGate } from './dial-gate.ts';
 import type { Introductions } from './known-accounts.ts';
+import { Move } from './move.ts';
+import { MoveQueue } from './move-queue.ts';
 import { PROXY_DEFAULTS, type ProxyOptions } from './options.ts';
 import { Conversation } from './protocol/conversation.ts';
 import { ER_READ_ONLY, initialErrorPacket } from './protocol/error-packet.ts';
 import { UnmovableError } from './protocol/obstacle.ts';
 import { packetOf } from './protocol/packet-reader.ts';
 import { ERRORS, Refusal } from './protocol/refusal.ts';
-import { type LoggedIn, PasswordWantedError } from './protocol/server-login.ts';
+import type { LoggedIn } from './protocol/server-login.ts';
+import { TextPool } from './protocol/text-pool.ts';
 import { readAnswer, reset } from './protocol/wire.ts';
 import { Seeker } from './seeker.ts';
 import { logInAs, requireCompatible, type Session, setUp } from './session.ts';
 import type { SessionState } from './session-capture.ts';
-import { catchesUp, restore } from './session-restore.ts';
 import type { Termination } from './termination.ts';
 import { type Connected, Transfer, type TransferOptions } from './transfer.ts';
 
@@ -37,15 +39,15 @@ interface Waiter {
 
 /** Bytes of prepared statements that are recorded for all sessions together. */
 const STATEMENT_BYTES = 32 * 1024 ** 2;
-/** Too many connections, in all or of this account. */
-const CROWDED = [ERRORS.tooManyConnections.errno, 1203, 1226];
 
 export class Lobby {
   readonly #options: ProxyOptions & Record<keyof typeof PROXY_DEFAULTS, number>;
   readonly #host: LobbyHost;
   readonly #gate = new DialGate();
   readonly #waiters = new Map<Socket, Waiter>();
-  readonly #budget = { bytes: STATEMENT_BYTES };
+  readonly #texts = new TextPool(STATEMENT_BYTES);
+  readonly #moves = new MoveQueue();
+  #movedAtMs = 0;
 
   constructor(options: ProxyOptions, host: LobbyHost) {
     this.#options = { ...PROXY_DEFAULTS, ...options };
@@ -76,7 +78,7 @@ export class Lobby {
   /** For a client that has just connected. */
   admit(client: Socket): void {
     const { kind, routes, maxWaiting } = this.#options;
-    if (this.size < maxWaiting) {
+    if (this.size - this.#moves.size < maxWaiting) {
       this.seek(client);
       return;
     }
@@ -117,48 +119,33 @@ export class Lobby {
 
   /** For a session that has left its server. */
   move(client: Socket, session: Session, state: SessionState): void {
-    const { kind, routes, holdMs } = this.#options;
-    // A member's proxy does not follow sessions on replicas.
-    let destination = session.terminated === undefined ? 'primary' : kind;
-    this.#transfer(client, {
-      deadlineMs: holdMs,
-      choose: (tried) => this.#host.choose(client, tried, destination),
-      enter: async (to) => {
-        const loggedIn = await this.#logInAgain(to, session, state);
-        requireCompatible(session, loggedIn);
-        if (to.backend.role === 'replica' && !(await catchesUp(loggedIn, session, state))) {
-          if (routes.current().activeSite === undefined) destination = 'primary';
-          throw new Error(`${to.backend.member} lacks rows that the session may have read`);
-        }
-        await restore(loggedIn, session, state);
-        return loggedIn;
-      },
-      arrived: (backend, { socket }) => this.#host.join(client, { backend, socket }, session, true),
-      gaveUp: (failure) => {
-        const obstacle = failure instanceof Refusal ? 'LoginRefused' : 'NoServer';
-        const error = new UnmovableError(obstacle, this.#refusalFor(failure).message);
-        this.#host.cannotMove(client, failure instanceof UnmovableError ? failure : error);
-      },
-    });
+    const leftAtMs = performance.now();
+    const move = new Move(session, state, this.#options, this.#host.introductions);
+    const gaveUp = (failure: Error | null): void => {
+      this.#forget(client);
+      const obstacle = failure instanceof Refusal ? 'LoginRefused' : 'NoServer';
+      const error = new UnmovableError(obstacle, this.#refusalFor(failure).message);
+      this.#host.cannotMove(client, failure instanceof UnmovableError ? failure : error);
+    };
+    this.#waiters.set(client, { giveUp: gaveUp, dispose: () => this.#forget(client) });
+    this.#moves.add(client, () =>
+      this.#transfer(client, {
+        // The time in the queue does not count while other sessions arrive.
+        deadlineMs: Math.max(leftAtMs, this.#movedAtMs) + this.#options.holdMs - performance.now(),
+        choose: (tried) => move.choose(tried, (...how) => this.#host.choose(client, ...how)),
+        enter: (to) => move.enter(to),
+        arrived: (backend, { socket }) => {
+          this.#movedAtMs = performance.now();
+          this.#host.join(client, { backend, socket }, session, true);
+        },
+        gaveUp,
+      }),
+    );
   }
 
-  async #logInAgain(to: Connected, session: Session, state: SessionState): Promise<LoggedIn> {
-    const { handshake } = session.conversation;
-    const user = handshake.user ?? '';
-    const password =
-      session.encrypted?.password ?? (await this.#options.accounts?.passwordOf(user));
-    if (!password || (typeof password === 'string' && !handshake.proves(password)))
-      throw new UnmovableError('Password');
-    const isFirstSchema = handshake.login?.database?.toString() === state.context.schema;
-    try {
-      return await logInAs(to.socket, session, password, isFirstSchema);
-    } catch (error) {
-      if (error instanceof PasswordWantedError)
-        await this.#host.introductions?.make(to.backend, { user, password: String(password) });
-      // A move waits for a free connection, where a new login fails at once.
-      const isCrowded = error instanceof Refusal && CROWDED.includes(error.errno);
-      throw isCrowded ? new Error(error.message) : error;
-    }
+  #forget(client: Socket): void {
+    this.#waiters.delete(client);
+    this.#moves.delete(client);
   }
 
   async #greet(plain: Socket, to: Connected, greeting: Buffer, by: Termination): Promise<void> {
@@ -211,7 +198,7 @@ export class Lobby {
   }
 
   #conversationOf(client: Socket): Conversation {
-    const conversation = new Conversation(this.#budget);
+    const conversation = new Conversation(this.#texts);
     client.once('close', () => conversation.statements.clear());
     return conversation;
   }
@@ -223,7 +210,7 @@ export class Lobby {
       deadlineMs: this.#options.waitMs,
       choose: (tried) => this.#host.choose(client, tried, this.#options.kind),
       wanted: (backend) => this.#host.wanted(backend),
-      left: () => this.#waiters.delete(client),
+      left: () => this.#forget(client),
     };
   }
 
@@ -237,11 +224,11 @@ export class Lobby {
       ...this.#seeking(client),
       ...options,
       arrived: (backend, entered) => {
-        this.#waiters.delete(client);
+        this.#forget(client);
         options.arrived(backend, entered);
       },
       gaveUp: (failure) => {
-        this.#waiters.delete(client);
+        this.#forget(client);
         options.gaveUp(failure);
       },
     });

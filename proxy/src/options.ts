@@ -16,7 +16,7 @@ export interface ProxyOptions {
   readonly disconnections?: Pick<Disconnections, 'record' | 'flush'>;
   /** Milliseconds that a new connection waits for a server before it gets an error. */
   readonly waitMs?: number;
-  /** Connections that may wait at the same time; one more gets ER_CON_COUNT_ERROR at once. */
+  /** New connections that may wait at the same time; one more gets ER_CON_COUNT_ERROR at once. */
   readonly maxWaiting?: number;
   /** The accounts whose unencrypted sessions can move. */
   readonly accounts?: KnownAccounts;

@@ -38,6 +38,8 @@ const INTRODUCE_AFTER_MS = 1_000;
 const REFUSAL_LINGER_MS = 1_000;
 /** Milliseconds for a transaction to end when its connection must, as in a switchover. */
 const EVICT_MS = 1_000;
+/** Milliseconds for a session to release its locks. Its server waits a little longer. */
+const UNLOCK_MS = { primary: 500, replica: 12_000 } as const;
 const DRAIN_LOOK_MS = 10;
 const ENDS = 'the proxy is shutting down; reconnect';
 
@@ -224,16 +226,23 @@ class RoutedProxy implements TcpProxy {
     if (this.#links.has(link)) this.#evictIfExposed(link, backend);
   }
 
-  #follower(options: LinkOptions, { member }: Backend, session: Session, isMoved: boolean): Link {
+  #follower(
+    options: LinkOptions,
+    { member, role }: Backend,
+    session: Session,
+    isMoved: boolean,
+  ): Link {
     const { client, server } = options;
+    const { kind } = this.#options;
     const by = session.terminated?.by;
     const inspect = by ? (id: number) => this.#inspections.ask(by, member, id) : null;
     const link: Link = new SessionLink({
       ...{ ...options, session, isMoved },
+      unlockMs: by ? UNLOCK_MS[role] : 0,
       capture: async () =>
         this.#ending.has(link) ? null : await capture(server, session, inspect),
       redirect: by
-        ? (kill) => redirectKill(kill, { session, member }, this.#membersFor(client), by)
+        ? (kill) => redirectKill(kill, { session, member, kind }, this.#membersFor(client), by)
         : null,
       onLeft: (state) => {
         if (state === null) return this.#dismiss(client, ENDS);

@@ -95,7 +95,7 @@ function requireNoObjects({ sent }: Conversation, { rows }: Answer, ageMs: numbe
   const wereFlushed =
     count('Uptime_since_flush_status') < ageMs / 1_000 + 1 &&
     count('Uptime_since_flush_status') < count('Uptime') - 1;
-  const explained = wereFlushed ? 0 : sent.permanentTables;
+  const explained = wereFlushed ? 0 : sent.explainedTables;
   if (count('Com_create_table') > explained || (wereFlushed && sent.mayMakeTemporaryTable))
     throw new UnmovableError('TemporaryTable');
   if (count('Com_prepare_sql') > count('Com_dealloc_sql'))

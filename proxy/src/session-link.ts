@@ -15,6 +15,8 @@ export interface SessionLinkOptions extends LinkOptions {
   readonly session: Session;
   /** The session was moved here, and its client has not sent a statement since. */
   readonly isMoved: boolean;
+  /** Milliseconds that it may stay because of a lock. */
+  readonly unlockMs: number;
   /** Reads the state of the session at a border. Null: it is to be closed anyway. */
   capture(): Promise<SessionState | null>;
   /** Gives the statement to send instead of a KILL. Null: it is sent as it is. */
@@ -40,6 +42,9 @@ export class SessionLink extends Link {
   /** The server's last statement is not the client's. */
   #isLastUnknown: boolean;
   #question: NodeJS.Timeout | 'overdue' | null = null;
+  #unlockByMs: number | null = null;
+  /** It holds a lock, and stays until its next command or this timer. */
+  #locked: NodeJS.Timeout | null = null;
 
   constructor(options: SessionLinkOptions) {
     super(options);
@@ -59,12 +64,17 @@ export class SessionLink extends Link {
     this.#pump();
   }
 
+  override release(): void {
+    super.release();
+    this.#unlockByMs = null;
+  }
+
   protected override get hasClientLeft(): boolean {
     return super.hasClientLeft || this.#conversation.hasQuit;
   }
 
   protected override get obstacle(): Obstacle {
-    return this.#conversation.unfinished ?? 'Unobservable';
+    return this.#conversation.unfinished ?? (this.#unlockByMs === null ? 'Unobservable' : 'Lock');
   }
 
   protected override fromServer(chunk: Buffer): void {
@@ -126,7 +136,12 @@ export class SessionLink extends Link {
     this.#queue.takeHead(head);
     const { redirect } = this.#options;
     const { kill } = traits;
-    if (kill !== undefined && command === COM.query && redirect !== null)
+    if (
+      kill !== undefined &&
+      command !== COM.stmtPrepare &&
+      this.#queue.isAtBorder &&
+      redirect !== null
+    )
       return this.#run(async () => {
         const payload = queryPayload(await redirect(kill), conversation.handshake.capabilities);
         this.server.write(conversation.fromClient(packetOf(payload, 0)));
@@ -148,7 +163,8 @@ export class SessionLink extends Link {
     const conversation = this.#conversation;
     if (conversation.unfinished !== null || this.hasClientLeft || this.server.readableEnded)
       return false;
-    if (next?.[4] === COM.quit || next?.[4] === COM.stmtClose) return false;
+    if (this.#locked !== null || next?.[4] === COM.quit || next?.[4] === COM.stmtClose)
+      return false;
     if (this.#isLastUnknown) return true;
     if (next !== null) return conversation.traitsOf(next).asksForLast !== true;
     if (!conversation.expectsQuestion || this.#question === 'overdue') return true;
@@ -162,6 +178,8 @@ export class SessionLink extends Link {
   #stopWaiting(): void {
     if (this.#question !== null && this.#question !== 'overdue') clearTimeout(this.#question);
     this.#question = null;
+    if (this.#locked !== null) clearTimeout(this.#locked);
+    this.#locked = null;
   }
 
   async #leave(): Promise<void> {
@@ -176,7 +194,20 @@ export class SessionLink extends Link {
       if (error instanceof UnmovableError) return error;
       return new UnmovableError('Unobservable', error instanceof Error ? error.message : undefined);
     });
+    if (state instanceof UnmovableError && state.obstacle === 'Lock' && this.#awaitsUnlock())
+      return;
     this.#quit(state);
+  }
+
+  #awaitsUnlock(): boolean {
+    this.#unlockByMs ??= performance.now() + this.#options.unlockMs;
+    const leftMs = this.#unlockByMs - performance.now();
+    if (leftMs <= 0) return false;
+    this.#locked = setTimeout(() => {
+      this.#locked = null;
+      this.#pump();
+    }, leftMs).unref();
+    return true;
   }
 
   #quit(state: SessionState | UnmovableError | null, unsent = this.#queue.takeAll()): void {

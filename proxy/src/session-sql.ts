@@ -6,7 +6,10 @@
  */
 export const PROXIED = 'radondb_proxy';
 
-/** The query's own locks on performance_schema prove that the server records locks. */
+/**
+ * The query's own locks on performance_schema prove that the server records locks. A user variable
+ * counts even if it is shown as NULL, because an empty string is shown so too.
+ */
 export function inspectSessionsSql(ids: readonly number[]): string {
   return `SELECT CAST(JSON_OBJECT(
     'variables', (SELECT JSON_ARRAYAGG(VARIABLE_NAME) FROM performance_schema.variables_by_thread
@@ -15,7 +18,7 @@ export function inspectSessionsSql(ids: readonly number[]): string {
   ) AS BINARY) AS answer
   FROM performance_schema.threads t LEFT JOIN (
     SELECT THREAD_ID AS thread, 'UserVariable' AS kind FROM performance_schema.user_variables_by_thread
-      WHERE VARIABLE_NAME <> '${PROXIED}' AND VARIABLE_VALUE IS NOT NULL
+      WHERE VARIABLE_NAME <> '${PROXIED}'
     UNION SELECT OWNER_THREAD_ID, 'Lock' FROM performance_schema.metadata_locks
       WHERE NOT (OBJECT_SCHEMA <=> 'performance_schema')
     UNION SELECT OWNER_THREAD_ID, 'SqlPreparedStatement' FROM performance_schema.prepared_statements_instances

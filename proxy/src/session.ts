@@ -43,20 +43,21 @@ export function idsAfterMove({ ids }: Session, id: number): readonly number[] {
   return [...ids.slice(0, 1), ...ids.slice(1).slice(-RECENT_IDS), id];
 }
 
-/** Marks a session that has just begun or was reset, and makes the server report its changes. */
+/** Marks a session, and makes the server report its changes. */
 export async function setUp(server: Socket, session: Session): Promise<void> {
   const { conversation } = session;
   const { greeting, capabilities } = conversation.handshake;
   if (session.ids.length === 0) session.ids = [greeting?.connectionId ?? 0];
-  session.beganAtMs = performance.now();
+  session.beganAtMs ??= performance.now();
   const sql = `${markSql(session, session.ids)},${TRACKING}`;
   // An account whose password has expired gets an error, and may continue in order to change it.
   const [answer] = await exchange(server, [sql], capabilities);
-  if (answer !== undefined) conversation.settled(answer);
+  conversation.isFresh = false;
+  if (answer?.error === null) conversation.settled(answer);
 }
 
 /**
- * Logs in as the client did. mysqld gets TLS exactly when the client uses it, and in the same
+ * Logs in as the client did. mysqld gets TLS exactly when the client uses it, and in no higher
  * version, so that it enforces its own requirements.
  *
  * @param withSchema false to log in without the client's first schema

@@ -32,7 +32,7 @@ export function tlsForClients(termination: Termination): SecureContext {
 export function tlsToServer(termination: Termination, version: SecureVersion): ConnectionOptions {
   return {
     secureContext: cached(termination, version, ({ ca }) =>
-      createSecureContext({ ca, minVersion: version, maxVersion: version }),
+      createSecureContext({ ca, minVersion: 'TLSv1.2', maxVersion: version }),
     ),
     rejectUnauthorized: true,
     checkServerIdentity: (_host, peer) => checkServerIdentity(termination.serverName, peer),

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { targetOf } from '../src/cancel.ts';
 
 const asked = { member: 'a', id: 7 };
-const target = (located) => targetOf(asked, 'app', new Map(Object.entries(located)));
+const target = (located) => targetOf(asked, 'app', new Map(Object.entries(located)), 'primary');
 const session = (id, more = {}) => ({ id, user: 'app', isAlias: false, ...more });
 
 test('an alias leads to its one session, wherever that is', () => {

@@ -71,23 +71,28 @@ test('a replaced pod that still answers is left for the new one', async () => {
   assert.deepEqual([streams.a.host, follower.current().primary.host], ['10.0.0.9', '10.0.0.9']);
 });
 
-test('a lower epoch counts only after a recovery', async () => {
+test('a lower epoch counts only after a recovery, even if a lost member still answers', async () => {
   const { follower, streams } = await aFollower();
-  const recovered = route(5, at('b', '10.0.0.2'));
-  streams.a.onRoute(route(9, null));
-  streams.a.onDown();
-  streams.b.onRoute(recovered);
+  const lost = { ...route(9, at('a', '10.0.0.1')), clusterId: 'one' };
+  const recovered = { ...route(5, at('b', '10.0.0.2')), clusterId: 'one.1' };
+  streams.a.onRoute(lost);
+  streams.b.onRoute({ ...recovered, clusterId: 'one' });
   assert.equal(follower.current().epoch, 9);
-  await follower.refresh(list('one.1'));
   streams.b.onRoute(recovered);
-  assert.deepEqual(follower.current(), recovered);
+  streams.a.onRoute(lost);
+  for (const clusterId of ['one', 'one.1']) {
+    await follower.refresh(list(clusterId));
+    assert.deepEqual([follower.current(), follower.connected], [recovered, ['b']]);
+  }
 });
 
-test('a ConfigMap that arrives after the recovery closes no session', async () => {
+test('a lost member is not followed once the ConfigMap names the recovery', async () => {
   const { follower, streams } = await aFollower();
-  streams.a.onRoute(route(9, at('a', '10.0.0.1')));
+  const lost = { ...route(9, at('a', '10.0.0.1')), clusterId: 'one' };
+  streams.a.onRoute(lost);
   await follower.refresh(list('one.1'));
-  assert.ok(follower.hasPrimary);
+  streams.a.onRoute(lost);
+  assert.equal(follower.current().open, false);
 });
 
 test('the members are read whatever else the file has', () => {

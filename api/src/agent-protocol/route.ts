@@ -19,6 +19,8 @@ export interface RouteTarget {
  * only a line whose epoch is not below the last one's.
  */
 export interface Route {
+  /** Epochs can be compared only within one ID. Agents before 0.3.0 do not send it. */
+  readonly clusterId?: string;
   readonly epoch: number;
   /** Whether the primary takes clients. */
   readonly open: boolean;
@@ -40,6 +42,7 @@ const targetSchema = Type.Object({
 });
 
 const routeSchema = Type.Object({
+  clusterId: Type.Optional(text),
   epoch: count,
   open: flag,
   handsOver: Type.Optional(flag),

@@ -19,7 +19,8 @@ import { Handshake } from './handshake.ts';
 import { type Obstacle, UnmovableError } from './obstacle.ts';
 import { PacketReader } from './packet-reader.ts';
 import { ResponseReader, type SessionChange } from './response.ts';
-import { asksForCursor, type Budget, type Statement, Statements } from './statements.ts';
+import { asksForCursor, type Statement, Statements } from './statements.ts';
+import { TextPool } from './text-pool.ts';
 import { NO_TRAITS, READ_CHARACTERS, type Traits, traitsOf } from './traits.ts';
 import { withoutChanges } from './untold.ts';
 
@@ -50,15 +51,15 @@ export class Conversation {
   #option = 0;
   #awaitsTransaction = false;
   #hasAskedForLast = false;
-  /** The session has just begun or was reset, and the proxy has not set it up yet. */
+  /** The proxy must set the session up: it has just begun, was reset or has changed its tracking. */
   isFresh = false;
   /** A statement has failed, and an error does not say whether it began a transaction. */
   mayBeInTransaction = false;
   /** What the present server has been sent, for a comparison with its own counters. */
-  sent = { permanentTables: 0, mayMakeTemporaryTable: false };
+  sent = { explainedTables: 0, mayMakeTemporaryTable: false };
 
-  constructor(budget: Budget = { bytes: Number.POSITIVE_INFINITY }) {
-    this.statements = new Statements(budget);
+  constructor(texts: TextPool = new TextPool()) {
+    this.statements = new Statements(texts);
   }
 
   get isFollowed(): boolean {
@@ -105,7 +106,7 @@ export class Conversation {
     this.#response = new ResponseReader(this.handshake.capabilities);
     this.#awaitsTransaction = false;
     this.isFresh = true;
-    this.sent = { permanentTables: 0, mayMakeTemporaryTable: false };
+    this.sent = { explainedTables: 0, mayMakeTemporaryTable: false };
   }
 
   /** Whether the server expects this packet now. A command waits for the answer to the previous one. */
@@ -272,9 +273,13 @@ export class Conversation {
     if (traits.mayMakeTemporaryTable === true) this.sent.mayMakeTemporaryTable = true;
     if (traits.asksForLast === true) this.#hasAskedForLast = true;
     if (results === 0) return;
-    if (traits.createsTable === true) this.sent.permanentTables += 1;
+    if (traits.explainsTable === true) this.sent.explainedTables += 1;
     if ((status & SERVER_STATUS_IN_TRANS) !== 0) this.#awaitsTransaction = false;
     else if (traits.isForNext === true) this.#awaitsTransaction = true;
+    else if (traits.endsTransaction === true) this.#awaitsTransaction = false;
+    if (traits.changesTracking !== true) return;
+    this.statements.forgetContext();
+    this.isFresh = true;
   }
 }
 

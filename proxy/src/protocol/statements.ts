@@ -3,6 +3,7 @@ import { Cursor } from './cursor.ts';
 import { CLIENT_QUERY_ATTRIBUTES, COM, FULL_PACKET } from './flags.ts';
 import { UnmovableError } from './obstacle.ts';
 import type { SessionChange } from './response.ts';
+import type { TextPool } from './text-pool.ts';
 import type { Traits } from './traits.ts';
 
 /** With the default schema, these decide what the text of a statement means. */
@@ -30,11 +31,6 @@ export interface Statement {
   serverHasTypes: boolean;
 }
 
-/** Bytes that all sessions of a proxy may still record. */
-export interface Budget {
-  bytes: number;
-}
-
 export const SESSION_BYTES = 4 * 1024 ** 2;
 const ID_AT = 5;
 /** No server has a statement with this ID. */
@@ -45,15 +41,15 @@ export class Statements {
   readonly #all = new Map<number, Statement>();
   /** Those with an open cursor or with parameter data that no execution has used yet. */
   readonly #inUse = new Set<Statement>();
-  readonly #budget: Budget;
+  readonly #texts: TextPool;
   #bytes = 0;
   #context: Context = contextOf(() => ({ value: undefined }));
   #highestId = 0;
   /** What is added to the ID of a new statement, so that it differs from all earlier ones. */
   #offset = 0;
 
-  constructor(budget: Budget) {
-    this.#budget = budget;
+  constructor(texts: TextPool) {
+    this.#texts = texts;
   }
 
   get size(): number {
@@ -79,16 +75,16 @@ export class Statements {
   }
 
   add(id: number, prepared: Pick<Statement, 'text' | 'traits' | 'parameters'>): void {
-    const fits = sizeOf(prepared) <= Math.min(this.#budget.bytes, SESSION_BYTES - this.#bytes);
+    const fits = sizeOf(prepared) <= SESSION_BYTES - this.#bytes;
     const statement = {
       ...prepared,
-      text: fits ? prepared.text : null,
+      text: fits && prepared.text !== null ? this.#texts.take(prepared.text) : null,
       context: this.#context,
       serverId: id - this.#offset,
       types: null,
       serverHasTypes: false,
     };
-    this.#count(sizeOf(statement));
+    this.#bytes += sizeOf(statement);
     this.#all.set(id, statement);
     this.#highestId = Math.max(this.#highestId, id);
   }
@@ -103,7 +99,7 @@ export class Statements {
       else if (command !== COM.stmtFetch) this.release(statement);
       if (command === COM.stmtClose) {
         this.#all.delete(head.readUInt32LE(ID_AT));
-        this.#count(-sizeOf(statement));
+        this.#forget(statement);
       } else if (statement.serverId === null) throw new UnmovableError('PreparedStatement');
     }
     if (this.areTranslated) head.writeUInt32LE(statement?.serverId ?? NO_STATEMENT, ID_AT);
@@ -119,9 +115,14 @@ export class Statements {
 
   /** The server has closed them all. */
   clear(): void {
+    for (const statement of this.#all.values()) this.#forget(statement);
     this.#all.clear();
     this.#inUse.clear();
-    this.#count(-this.#bytes);
+    this.forgetContext();
+  }
+
+  /** The context may have changed without a report. */
+  forgetContext(): void {
     this.#context = contextOf(() => ({ value: undefined }));
   }
 
@@ -163,9 +164,9 @@ export class Statements {
     }
   }
 
-  #count(bytes: number): void {
-    this.#bytes += bytes;
-    this.#budget.bytes -= bytes;
+  #forget(statement: Statement): void {
+    this.#bytes -= sizeOf(statement);
+    if (statement.text !== null) this.#texts.release(statement.text);
   }
 }
 

@@ -2,7 +2,8 @@
 
 export interface Kill {
   readonly scope: 'QUERY' | 'CONNECTION';
-  readonly id: number;
+  /** Null if it is an expression or a parameter, or if other statements follow. */
+  readonly id: number | null;
 }
 
 export interface Traits {
@@ -13,8 +14,10 @@ export interface Traits {
   /** The client will ask what it did. */
   readonly invitesQuestion?: boolean;
   readonly mayMakeTemporaryTable?: boolean;
-  /** It begins by creating a permanent table. */
-  readonly createsTable?: boolean;
+  /** It begins by creating a permanent table or dropping a temporary one. */
+  readonly explainsTable?: boolean;
+  readonly endsTransaction?: boolean;
+  readonly changesTracking?: boolean;
   readonly kill?: Kill | undefined;
 }
 
@@ -25,7 +28,7 @@ export const READ_CHARACTERS = 2_048;
 
 /** Most statements contain none of these. */
 const KEYWORDS =
-  /transaction|\b(?:create|call|kill|warning|error|diagnostics|row_count)|found_rows/i;
+  /transaction|\b(?:create|temporary|commit|rollback|session_track|call|kill|warning|error|diagnostics|row_count)|found_rows/i;
 /** White space or a comment. The alternatives begin differently, so that no text is slow to read. */
 const GAP = String.raw`(?:\s|\/\*(?!!)(?:[^*]|\*(?!\/))*\*\/|--[^\n]*\n|#[^\n]*\n)`;
 const FOR_NEXT = new RegExp(
@@ -35,6 +38,9 @@ const FOR_NEXT = new RegExp(
 const ASKS =
   /\b(?:found_rows|row_count)\s*\(|\bshow\s+(?:count\s*\(\s*\*\s*\)\s+)?(?:warnings|errors)\b|\bget\s+(?:\w+\s+)?diagnostics\b|@@(?:\w+\.)?`?(?:warning|error)_count\b/i;
 const CREATE_TABLE = new RegExp(String.raw`^${GAP}*create${GAP}+table\b`, 'i');
+const DROP_TEMPORARY = /^\s*drop\s+temporary\s+table\s+(?!if\b)[\w`]/i;
+/** A string or a comment that is not executed. The text may end within it. */
+const INERT = /(['"])(?:\\.|(?!\1)[^\\])*\1?|\/\*(?!!).*?(?:\*\/|$)|(?:--\s|#)[^\n]*/gs;
 const KILL = new RegExp(
   String.raw`^${GAP}*kill${GAP}+(?:(query|connection)${GAP}+)?('?)(\d{1,10})\2(?:${GAP}|;)*$`,
   'i',
@@ -43,18 +49,27 @@ const KILL = new RegExp(
 /** A text that only resembles such a statement can keep a session from moving, and does no other harm. */
 export function traitsOf(text: string): Traits {
   if (!KEYWORDS.test(text)) return NO_TRAITS;
+  const code = text.replaceAll(INERT, ' ');
+  const invitesQuestion = /\bsql_calc_found_rows\b/i.test(code);
   return {
     isForNext: FOR_NEXT.test(text),
-    asksForLast: ASKS.test(text),
-    invitesQuestion: /\bsql_calc_found_rows\b/i.test(text),
+    // A later statement of the command asks about an earlier one, unless that leaves FOUND_ROWS() as it is.
+    asksForLast:
+      ASKS.test(code.split(';')[0] ?? '') || (!invitesQuestion && /\bfound_rows\s*\(/i.test(code)),
+    invitesQuestion,
     mayMakeTemporaryTable: /\b(?:temporary|call)\b/i.test(text),
-    createsTable: CREATE_TABLE.test(text),
-    kill: text.length < READ_CHARACTERS ? killIn(text) : undefined,
+    explainsTable: CREATE_TABLE.test(text) || DROP_TEMPORARY.test(code),
+    endsTransaction: /^\s*(?:commit|rollback)\b/i.test(code),
+    changesTracking: /\bsession_track_(?:schema|system_variables)`?\s*:?=/i.test(code),
+    kill: /^\s*kill\b/i.test(code) ? killIn(text) : undefined,
   };
 }
 
-function killIn(text: string): Kill | undefined {
+function killIn(text: string): Kill {
   const [, scope, , id] = KILL.exec(`${text}\n`) ?? [];
-  if (id === undefined || Number(id) >= 2 ** 32) return undefined;
-  return { scope: scope?.toUpperCase() === 'QUERY' ? 'QUERY' : 'CONNECTION', id: Number(id) };
+  const isKnown = text.length < READ_CHARACTERS && Number(id) < 2 ** 32;
+  return {
+    scope: scope?.toUpperCase() === 'QUERY' ? 'QUERY' : 'CONNECTION',
+    id: isKnown ? Number(id) : null,
+  };
 }

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { PeerClient, PeerEndpoint } from '@radondb/agent-client';
-import { MEMBER_PORTS, type Route, type RouteTarget } from '@radondb/api';
+import { isEarlierIncarnation, MEMBER_PORTS, type Route, type RouteTarget } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
 import { RouteMerger } from '../route-feed.ts';
 import { NO_ROUTE, type RouteSource } from '../route-table.ts';
@@ -25,9 +25,10 @@ export class ClusterFollower implements RouteSource {
   readonly #parts: FollowerParts;
   readonly #streams = new Map<string, Stream>();
   readonly #listeners = new Set<(route: Route) => void>();
-  readonly #merger = new RouteMerger((route) => this.#merge(route));
+  #merger = new RouteMerger((route) => this.#merge(route));
   #list: MemberList = { clusterId: '', hosts: new Map() };
   #route: Route = NO_ROUTE;
+  #clusterId = '';
   #isResolving = false;
 
   constructor(parts: FollowerParts) {
@@ -67,13 +68,8 @@ export class ClusterFollower implements RouteSource {
 
   /** To be called every second. Resolves when DNS has been asked for the members that are down. */
   async refresh(list: MemberList = this.#list): Promise<void> {
-    const isRecovered = list.clusterId !== this.#list.clusterId;
+    if (list.clusterId !== this.#list.clusterId) this.#isCurrent(list.clusterId);
     this.#list = list;
-    if (isRecovered && !this.hasPrimary) {
-      // Its epochs can be lower than those of the lost members, which may even still answer.
-      for (const member of this.#streams.keys()) this.#drop(member);
-      this.#publish(NO_ROUTE);
-    }
     for (const [member, { route }] of this.#streams)
       if (!route && !list.hosts.has(member) && !this.#routed(member)) this.#drop(member);
     this.#followRoute();
@@ -86,6 +82,17 @@ export class ClusterFollower implements RouteSource {
       if (address !== null && this.#needsDns(member)) this.#dial(member, address);
     }
     this.#isResolving = false;
+  }
+
+  /** The epochs of a recovered cluster can be lower than those of its lost members, which may still answer. */
+  #isCurrent(clusterId: string = this.#clusterId): boolean {
+    if (clusterId === this.#clusterId) return true;
+    if (isEarlierIncarnation(clusterId, this.#clusterId)) return false;
+    this.#clusterId = clusterId;
+    this.#merger = new RouteMerger((route) => this.#merge(route));
+    for (const stream of this.#streams.values()) stream.route &&= null;
+    this.#publish(NO_ROUTE);
+    return true;
   }
 
   #needsDns(member: string): boolean {
@@ -124,6 +131,7 @@ export class ClusterFollower implements RouteSource {
     void client.route(this.peer(member), {
       signal: stream.end.signal,
       onRoute: (route) => {
+        if (!this.#isCurrent(route.clusterId)) return;
         if (!stream.route) log.info({ member, address }, 'connected to a member');
         stream.route = route;
         this.#merger.told(member, route);

@@ -8,6 +8,7 @@ import { UnmovableError } from '../../src/protocol/obstacle.ts';
 import { packetOf } from '../../src/protocol/packet-reader.ts';
 import { basicLogin } from '../../src/protocol/server-login.ts';
 import { SESSION_BYTES } from '../../src/protocol/statements.ts';
+import { TextPool } from '../../src/protocol/text-pool.ts';
 
 const RUNS = { seed: Number(process.env['RADONDB_TEST_SEED'] ?? 1), numRuns: 300 };
 const OK = Buffer.from([0, 0, 0, 2, 0, 0, 0]);
@@ -111,16 +112,30 @@ test('the recorded text is bounded for one session and for all, and is given bac
     [2 * SESSION_BYTES, 32],
     [text.length, 1],
   ]) {
-    const budget = { bytes };
+    const budget = new TextPool(bytes);
     const session = aSession(0, budget);
     for (let id = 1; id <= fitting + 1; id += 1)
-      says(session, COM.stmtPrepare, text, preparedAs(id));
+      says(session, COM.stmtPrepare, String(id).padEnd(text.length), preparedAs(id));
     assert.throws(() => session.statements.byContext(CONTEXT), { obstacle: 'StateTooLarge' });
     says(session, COM.stmtClose, int4(fitting + 1));
     assert.equal(session.statements.byContext(CONTEXT)[0][1].length, fitting);
     says(session, COM.resetConnection, '', OK);
-    assert.deepEqual([budget.bytes, session.isFresh], [bytes, true]);
+    assert.deepEqual([budget.free, session.isFresh], [bytes, true]);
   }
+});
+
+test('sessions share the text of a statement until the last one closes it', () => {
+  const texts = new TextPool(4);
+  const sessions = [aSession(0, texts), aSession(0, texts)];
+  for (const session of sessions) says(session, COM.stmtPrepare, 'DO 1', preparedAs(1));
+  for (const session of sessions) {
+    assert.deepEqual(
+      [session.statements.byContext(CONTEXT)[0][1][0].text, texts.free],
+      ['DO 1', 0],
+    );
+    says(session, COM.stmtClose, int4(1));
+  }
+  assert.equal(texts.free, 4);
 });
 
 test('an ID names the same statement after any moves, and a closed one names none', () => {

@@ -1,5 +1,7 @@
 /** Two real servers behind proxies, with a route that the test controls. Only the first is writable. */
+import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { parseInspectSessionsAnswer, parseLocateSessionAnswer } from '@radondb/api/agent-protocol';
 import { createProxy, RouteTable } from '@radondb/proxy';
 import mysql from 'mysql2/promise';
@@ -80,7 +82,9 @@ export class ProxiedPair {
   /** `ended` resolves with the error of an idle connection that is closed. */
   async connect({ host, port }, options) {
     const client = await mysql.createConnection({ host, port, database: 'shop', ...options });
-    client.ended = new Promise((resolve) => client.on('error', resolve));
+    const ended = new Promise((resolve) => client.on('error', resolve));
+    const late = () => delay(30_000, null, { ref: false }).then(() => assert.fail('it is open'));
+    Object.defineProperty(client, 'ended', { get: () => Promise.race([ended, late()]) });
     this.#clients.push(client);
     return client;
   }
