@@ -133,7 +133,7 @@ export class Load {
   }
 
   async #open(site: Site): Promise<Session> {
-    // Only an unencrypted session can survive a switchover.
+    // The proxy handles encrypted and unencrypted sessions differently.
     const connection = await site.connect(
       this.#random.next() < 0.5 ? { ssl: site.box.profile.client.ssl } : {},
     );

@@ -171,7 +171,8 @@ export class Stage {
       name === 'cdc'
         ? { binlogAccess: true, grants: [{ schema: '*', privileges: ['SELECT'] }] }
         : { grants: [{ schema: 'app', privileges: ['SELECT', 'INSERT'] }] };
-    const spec = { clusterRef, passwordSecretRef: { name }, keepOldPassword: '0s', ...access };
+    const rights = name === 'admin' ? { administrator: true } : access;
+    const spec = { clusterRef, passwordSecretRef: { name }, keepOldPassword: '0s', ...rights };
     await site.create(manifest('MysqlUser', name, spec));
   }
 

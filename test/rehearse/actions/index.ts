@@ -1,3 +1,4 @@
+import { APPLICATIONS } from './applications.ts';
 import { BACKUPS } from './backups.ts';
 import { FAULTS } from './faults.ts';
 import { LOSSES } from './losses.ts';
@@ -7,4 +8,13 @@ import { SITES } from './sites.ts';
 import { UPGRADES } from './upgrades.ts';
 
 /** If several are due, the first one is taken. */
-export const ACTIONS = [UPGRADES, BACKUPS, SITES, OPERATIONS, SETTINGS, FAULTS, LOSSES].flat();
+export const ACTIONS = [
+  UPGRADES,
+  BACKUPS,
+  SITES,
+  OPERATIONS,
+  APPLICATIONS,
+  SETTINGS,
+  FAULTS,
+  LOSSES,
+].flat();

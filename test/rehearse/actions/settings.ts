@@ -23,6 +23,7 @@ export const SETTINGS: readonly Action[] = [
     ...[200, 300].map((it) => config({ max_connections: it })),
     ...[600, 900].map((it) => config({ wait_timeout: it })),
     ...[true, false].map((enabled) => ({ logs: { audit: { enabled }, slow: { enabled } } })),
+    ...[true, false].map((enabled) => ({ routing: { proxy: { enabled } } })),
     ...['0s', '2s'].map((delay) => ({ ha: { failover: { delay } } })),
   ]),
   changing('static-setting', [
