@@ -1,6 +1,7 @@
 /** The proxy that terminates TLS, or a plain relay that does the same, in a process of its own. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { createSecureContext } from 'node:tls';
 import type { TlsMaterial } from '../../agent-client/src/index.ts';
 import type { InspectSessionsAnswer } from '../../api/src/agent-protocol.ts';
 import type { Route } from '../../api/src/index.ts';
@@ -30,12 +31,15 @@ const termination: Termination = {
   locate: () => Promise.reject(new Error('the benchmark cancels nothing')),
 };
 
+const ownContext = serverContext(tls.cert, tls.key, 'TLSv1.2');
+const secureContext = createSecureContext({ ca: tls.ca });
+
 async function relay(client: Socket): Promise<void> {
   const server = connect({ host: HOST, port: route.primary?.port ?? 0, noDelay: true });
   send(client, (await readPacket(server)).payload, 0);
   send(server, (await readPacket(client)).payload, 1);
-  const front = acceptTls(client, serverContext(tls.cert, tls.key, 'TLSv1.2'));
-  front.pipe(await startTls(server, { ca: tls.ca })).pipe(front);
+  const front = acceptTls(client, ownContext);
+  front.pipe(await startTls(server, { secureContext })).pipe(front);
 }
 
 async function listen(): Promise<{ readonly port: number }> {

@@ -30,7 +30,11 @@ const pair = new ProxiedPair();
 const children: ChildProcess[] = [];
 
 async function start(isRelay: boolean, count: number): Promise<Connection[]> {
-  const child = fork(new URL('tls-process.ts', import.meta.url), { serialization: 'advanced' });
+  const child = fork(new URL('tls-process.ts', import.meta.url), {
+    serialization: 'advanced',
+    // As in a proxy pod.
+    execArgv: [...process.execArgv, '--max-semi-space-size=4'],
+  });
   children.push(child);
   const tls = pair.termination.tls();
   child.send({ isRelay, tls, route: pair.routes.current() });

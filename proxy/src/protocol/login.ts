@@ -54,7 +54,7 @@ export function readGreeting(payload: Buffer): Greeting {
   cursor.skip(3);
   const capabilities = (low | (cursor.int(2) << 16)) >>> 0;
   cursor.skip(11);
-  const nonce = Buffer.concat([begin, cursor.bytes(NONCE_BYTES - begin.length)]);
+  const nonce = unpooled(Buffer.concat([begin, cursor.bytes(NONCE_BYTES - begin.length)]));
   cursor.skip(1);
   return {
     version,
@@ -87,7 +87,7 @@ export function readSwitch(payload: Buffer): Challenge {
 
 /** HandshakeResponse41 of a client with CLIENT_PLUGIN_AUTH and CLIENT_SECURE_CONNECTION. @throws RangeError */
 export function readLogin(payload: Buffer): LoginRequest {
-  const cursor = new Cursor(payload);
+  const cursor = new Cursor(unpooled(payload));
   const capabilities = cursor.int(4);
   const preamble = cursor.bytes(28);
   const user = cursor.upToZero();
@@ -102,6 +102,11 @@ export function readLogin(payload: Buffer): LoginRequest {
     database: database === null || database.length === 0 ? null : database,
     rest: cursor.bytes(cursor.left),
   };
+}
+
+/** A session keeps these bytes. A slice of Node's buffer pool would keep all 64 KiB of it. */
+function unpooled(bytes: Buffer): Buffer {
+  return Buffer.from(Uint8Array.from(bytes).buffer);
 }
 
 export function writeLogin(login: LoginRequest): Buffer {

@@ -5,13 +5,14 @@ import { READ_CHARACTERS, traitsOf } from '../../src/protocol/traits.ts';
 const isForNextTransaction = (sql) => traitsOf(sql).isForNext;
 const asksForLastStatement = (sql) => traitsOf(sql).asksForLast;
 
-test('a KILL is recognized only as a whole statement', () => {
+test('the ID of a KILL is read only from a whole statement', () => {
   for (const sql of ['KILL QUERY 12', "/* a */ kill\tquery '12' ; -- b"])
     assert.deepEqual(traitsOf(sql).kill, { scope: 'QUERY', id: 12 });
   assert.deepEqual(traitsOf('KILL 12').kill, { scope: 'CONNECTION', id: 12 });
   const cut = 'KILL 1'.padEnd(READ_CHARACTERS);
-  for (const sql of ["SELECT 'KILL 12'", 'KILL 1+1', 'KILL 1; DO 0', 'KILL 1 /*! +1 */', cut])
-    assert.equal(traitsOf(sql).kill, undefined, sql);
+  assert.equal(traitsOf("SELECT 'KILL 12'").kill, undefined);
+  for (const sql of ['KILL ?', 'KILL 1+1', 'KILL 1; DO 0', 'KILL 1 /*! +1 */', cut])
+    assert.equal(traitsOf(sql).kill.id, null, sql);
 });
 
 test('what the next transaction is to be, and not those after it', () => {

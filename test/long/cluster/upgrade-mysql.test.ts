@@ -1,8 +1,9 @@
 /** Upgrades of a real cluster from MySQL 8.4 to 9.7, under a writer whose every row is checked. */
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { connectMysql } from '../../support/profile.ts';
 import { withoutBothSeries as skip, startOnOldSeries } from '../../support/upgraded-demo.ts';
 
 const version = (series, image = null) => ({ mysql: { version: series, image } });
@@ -13,7 +14,11 @@ const reasonOf = (status, type) => status.conditions.find((it) => it.type === ty
 test('an upgrade waits for its precheck and a backup, and costs one switchover', {
   skip,
 }, async (t) => {
-  const cluster = await startOnOldSeries(t, { RADONDB_LOCAL_BACKUPS: 'manual' });
+  const cluster = await startOnOldSeries(
+    t,
+    { RADONDB_LOCAL_BACKUPS: 'manual' },
+    { routing: { proxy: { enabled: true } } },
+  );
   const { demo, until, patch, query, writer } = cluster;
   const before = await cluster.allRun('8.4');
   await query('CREATE TABLE hashed (i INT PRIMARY KEY, h CHAR(32) AS (MD5(i)) STORED)');
@@ -21,6 +26,15 @@ test('an upgrade waits for its precheck and a backup, and costs one switchover',
   assert.equal(refused.code, 1, refused.err);
   const { passed, findings } = JSON.parse(refused.out);
   assert.deepEqual([passed, findings[0].object], [false, 'generated column `app`.`hashed`.`h`']);
+
+  const { host, port, user, password } = await demo.login();
+  const versions = [];
+  for (const at of [port, Number((await demo.status()).endpoints.replicas.split(':')[1])]) {
+    const ssl = { ca: await readFile(join(demo.data, 'clusters/demo/ca.crt')) };
+    const session = await connectMysql({ host, port: at, user, password, ssl });
+    t.after(() => session.destroy());
+    versions.push(await session.on('error', () => {}).prepare('SELECT LEFT(@@version, ?) AS v'));
+  }
 
   await patch(version('9.7'));
   const blocked = await until('the precheck to fail', phase('Blocked'));
@@ -36,6 +50,7 @@ test('an upgrade waits for its precheck and a backup, and costs one switchover',
   assert.notEqual(backup.verification.outcome, 'Failed');
   const after = await cluster.allRun('9.7');
   assert.deepEqual([after.epoch, after.failovers[0].kind], [before.epoch + 1, 'switchover']);
+  for (const moved of versions) assert.deepEqual((await moved.execute([3]))[0], [{ v: '9.7' }]);
   const { longestStallMs } = writer.measure();
   t.diagnostic(
     `switchover: ${after.failovers[0].unavailableMs} ms, longest stall: ${longestStallMs} ms`,

@@ -122,6 +122,7 @@ function podSpec(model: ProxyModel) {
     image: model.image,
     command: [
       `${PAYLOAD}/node`,
+      '--max-semi-space-size=4',
       `${PAYLOAD}/proxy.mjs`,
       `--cluster=${name}`,
       `--namespace=${model.namespace}`,
