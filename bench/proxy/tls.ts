@@ -43,7 +43,8 @@ async function start(isRelay: boolean, count: number): Promise<Connection[]> {
   child.on('message', async ({ member, ids }) =>
     child.send(await pair.termination.inspect(member, ids)),
   );
-  const login = { ...LIMITED, ssl: { ca: tls.ca } };
+  // By default, mysql2 reserves 400 KiB for the statements of each connection.
+  const login = { ...LIMITED, maxPreparedStatements: 16, ssl: { ca: tls.ca } };
   const clients: Connection[] = [];
   while (clients.length < count) {
     const client = await pair.connect({ host: '127.0.0.1', port }, login);

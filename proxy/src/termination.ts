@@ -22,6 +22,9 @@ export interface Termination {
   locate(member: string, id: number): Promise<LocateSessionAnswer>;
 }
 
+/** mysqld refuses the key shares that Node.js offers by default, and then asks for the much slower P-384. */
+const CURVES = 'P-256:X25519:P-384:P-521';
+
 const contexts = new WeakMap<TlsMaterial, Partial<Record<SecureVersion | 'own', SecureContext>>>();
 
 export function tlsForClients(termination: Termination): SecureContext {
@@ -32,7 +35,7 @@ export function tlsForClients(termination: Termination): SecureContext {
 export function tlsToServer(termination: Termination, version: SecureVersion): ConnectionOptions {
   return {
     secureContext: cached(termination, version, ({ ca }) =>
-      createSecureContext({ ca, minVersion: 'TLSv1.2', maxVersion: version }),
+      createSecureContext({ ca, ecdhCurve: CURVES, minVersion: 'TLSv1.2', maxVersion: version }),
     ),
     rejectUnauthorized: true,
     checkServerIdentity: (_host, peer) => checkServerIdentity(termination.serverName, peer),
