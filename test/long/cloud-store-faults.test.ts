@@ -258,6 +258,49 @@ test('gcs: parts are repeated after a lost answer and a partial write', async (t
   assert.deepEqual([parts, digest], [6, `md5=${createHash('md5').update(bytes).digest('base64')}`]);
 });
 
+/** It stores the first write, loses the answer, and refuses every later write. */
+async function aLockedStore(t, kind, content, { isOurs = true, losesAnswer = true } = {}) {
+  let isLocked = !losesAnswer;
+  const answer = ({ method, url, socket }, response) => {
+    if (/blockid|partNumber/.test(url))
+      return response.writeHead(kind === 's3' ? 200 : 201, { etag: '1' }).end();
+    if (url.includes('?uploads')) return xml(response, 200, '<R><UploadId>1</UploadId></R>');
+    if (method === 'GET') {
+      const stored = isOurs ? content : Buffer.alloc(content.length);
+      return response.writeHead(200, { etag: '7', 'content-length': stored.length }).end(stored);
+    }
+    if (!isLocked) {
+      isLocked = true;
+      return socket.destroy();
+    }
+    if (kind === 'gcs') return refuse.gcs(response, 403, 'retention policy');
+    refuse.azure(response, 409, kind === 's3' ? 'FileImmutable' : 'BlobImmutableDueToPolicy');
+  };
+  if (kind !== 's3') return await open(t, kind, answer);
+  const s3 = { bucket: 'backups', region: 'here', endpoint: await serve(t, answer) };
+  const credentials = { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' };
+  const store = await openStore({ s3 }, { credentials });
+  t.after(() => store.close());
+  return store;
+}
+
+for (const [kind, mib] of [
+  ['gcs', 1],
+  ['azure', 1],
+  ['azure', 9],
+  ['s3', 1],
+  ['s3', 9],
+]) {
+  test(`${kind}: a locked bucket loses the answer to a write of ${mib} MiB`, async (t) => {
+    const content = randomBytes(mib * MIB);
+    const put = async (options) =>
+      (await aLockedStore(t, kind, content, options)).put('a', inChunks(content));
+    await put();
+    await assert.rejects(put({ isOurs: false }), { code: 'STORE_DENIED' });
+    await assert.rejects(put({ losesAnswer: false }), { code: 'STORE_DENIED' });
+  });
+}
+
 /** Workload identity exists only in pods, so it is tested with the bundles of the image. */
 async function bundledOpenStore(t) {
   const folder = await aFolder(t);

@@ -1,4 +1,5 @@
 /** A container of Azure Blob Storage. */
+
 import { createHash, randomBytes } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import type { ContainerClient } from '@azure/storage-blob';
@@ -8,6 +9,7 @@ import { explainAzure } from './azure-errors.ts';
 import {
   type Bucket,
   type Download,
+  type Finish,
   PAGE_SIZE,
   type Page,
   type Position,
@@ -19,6 +21,7 @@ import { BucketStore } from './bucket-store.ts';
 import { partBytesFor } from './parts.ts';
 import { credentialsOf } from './secrets.ts';
 import { type Store, StoreError, type StoreOptions } from './store.ts';
+import type { WrittenPart } from './written.ts';
 
 /** A blob has at most 50,000. The rest is a margin for an estimate that is too low. */
 const PLANNED_BLOCKS = 45_000;
@@ -60,13 +63,15 @@ class AzureBucket implements Bucket {
     this.#isVersioned = Boolean(versionId);
   }
 
-  upload(name: string, request: Request): Upload {
+  upload(name: string, request: Request, finish: Finish): Upload {
     // The blocks of two writers of one blob must not be mixed.
     const writer = randomBytes(9).toString('hex');
     const idOf = (number: number): string => btoa(writer + String(number).padStart(6, '0'));
     const staged: Promise<unknown>[] = [];
+    const parts: WrittenPart[] = [];
     return async (part, number, isLast) => {
       const transactionalContentMD5 = md5(part);
+      parts.push({ bytes: part.length, md5: transactionalContentMD5.toString('base64') });
       const stage = async (abortSignal: AbortSignal): Promise<void> => {
         const options = { abortSignal, transactionalContentMD5 };
         await (await this.#blob(name)).stageBlock(idOf(number), part, part.length, options);
@@ -77,9 +82,10 @@ class AzureBucket implements Bucket {
       await Promise.all(staged);
       const ids = staged.map((_, index) => idOf(index + 1));
       // Committed blocks can be committed again, so this can be repeated after a lost answer.
-      await request(
+      await finish(
         async (abortSignal) => (await this.#blob(name)).commitBlockList(ids, { abortSignal }),
         part.length,
+        () => parts,
       );
     };
   }

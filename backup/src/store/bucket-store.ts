@@ -1,6 +1,7 @@
 /** A store in Azure Blob Storage or Google Cloud Storage. */
+
 import { codeOf, messageOf } from '@radondb/runtime';
-import type { Bucket, Download, Page, Position, Query, Request } from './bucket.ts';
+import type { Bucket, Download, Finish, Page, Position, Query, Request } from './bucket.ts';
 import { sendParts } from './parts.ts';
 import { ATTEMPTS, IDLE_TIMEOUT_MS, Repeater } from './repeater.ts';
 import {
@@ -15,6 +16,7 @@ import {
   type StoreOptions,
 } from './store.ts';
 import { chunksOf, within } from './time-limit.ts';
+import { commit, consistsOf, writtenPart } from './written.ts';
 
 /** The SDKs do not report an idle upload, so one gets another idle timeout for this many bytes. */
 const BYTES_PER_TIMEOUT = 2 * 1024 ** 2;
@@ -41,11 +43,24 @@ export class BucketStore implements Store {
   async put(key: string, body: Uint8Array | Chunks, call: PutCall = {}): Promise<void> {
     const name = this.#prefix + key;
     const request = this.#requests('write', key, call);
+    const finish: Finish = (send, bytes, parts) =>
+      commit(
+        (onAttempt) =>
+          request((signal) => {
+            onAttempt();
+            return send(signal);
+          }, bytes),
+        () => consistsOf(this.get(key, call), parts()),
+      );
     const write = (whole: Buffer): Promise<void> =>
-      request((signal) => this.#bucket.write(name, whole, signal), whole.length);
+      finish(
+        (signal) => this.#bucket.write(name, whole, signal),
+        whole.length,
+        () => [writtenPart(whole)],
+      );
     if (body instanceof Uint8Array)
       return await write(Buffer.from(body.buffer, body.byteOffset, body.length));
-    const upload = this.#bucket.upload(name, request);
+    const upload = this.#bucket.upload(name, request, finish);
     await sendParts(
       body,
       this.#bucket.partBytes(call.maxBytes ?? 0),

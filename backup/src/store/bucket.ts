@@ -1,7 +1,9 @@
 /** The requests of one cloud's SDK. `BucketStore` adds repetition, time limits and parts. */
+
 import type { Readable } from 'node:stream';
 import type { Cause } from './causes.ts';
 import type { StoredObject } from './store.ts';
+import type { WrittenPart } from './written.ts';
 
 /** Names include the store's prefix. Methods throw the errors of the SDK, or a StoreError. */
 export interface Bucket {
@@ -13,7 +15,7 @@ export interface Bucket {
   partBytes(maxBytes: number): number;
   write(name: string, body: Buffer, signal: AbortSignal): Promise<void>;
   /** For an object of several parts. The object appears only when all of them are stored. */
-  upload(name: string, request: Request): Upload;
+  upload(name: string, request: Request, finish: Finish): Upload;
   /** With `from`, it continues an earlier download of the same version. */
   read(name: string, from: Position | null, signal: AbortSignal): Promise<Download>;
   list(query: Query, signal: AbortSignal): Promise<Page>;
@@ -23,6 +25,13 @@ export interface Bucket {
 
 /** Sends one request, and repeats it if that may help. `bytes` extends its time limit. */
 export type Request = <T>(send: (signal: AbortSignal) => Promise<T>, bytes?: number) => Promise<T>;
+
+/** A `Request` that makes the object appear, with the content that `parts` describes. */
+export type Finish = (
+  send: (signal: AbortSignal) => Promise<unknown>,
+  bytes: number,
+  parts: () => readonly WrittenPart[],
+) => Promise<void>;
 
 /** Called for each part in order, without waiting for the earlier ones. Numbers start at 1. */
 export type Upload = (part: Buffer, number: number, isLast: boolean) => Promise<void>;

@@ -35,6 +35,7 @@ import {
   StoreError,
   type StoreOptions,
 } from './store.ts';
+import { commit, consistsOf, type WrittenPart } from './written.ts';
 
 /** S3 allows 10,000. The rest is a margin for an estimate that is too low. */
 const PLANNED_PARTS = 9_000;
@@ -85,7 +86,7 @@ class S3Store implements Store {
     const parts: CompletedPart[] = [];
     const upload: { id?: Promise<string | undefined> } = {};
     const partBytes = partBytesFor(call.maxBytes ?? 0, PLANNED_PARTS);
-    let bytes = 0;
+    const written: WrittenPart[] = [];
     const send = async (Body: Buffer, PartNumber: number, isLast: boolean): Promise<void> => {
       if (isLast && PartNumber === 1) return await this.#putWhole(key, Body, call);
       upload.id ??= this.#beginUpload(key, call);
@@ -94,12 +95,12 @@ class S3Store implements Store {
         this.#client.send(new UploadPartCommand(part), http),
       );
       parts[PartNumber - 1] = { PartNumber, ETag };
-      bytes += Body.length;
+      written[PartNumber - 1] = { bytes: Body.length, md5: part.ContentMD5 };
     };
     try {
       await sendParts(body, partBytes, send, call.buffers);
       if (upload.id === undefined) return;
-      await this.#completeUpload(key, { id: await upload.id, parts, bytes }, call);
+      await this.#completeUpload(key, { id: await upload.id, parts, written }, call);
     } catch (error) {
       // If this fails too, discardUnfinished frees the parts later.
       const briefly = { signal: AbortSignal.timeout(ABORT_MS) };
@@ -193,7 +194,7 @@ class S3Store implements Store {
 
   async #putWhole(key: string, body: Uint8Array, call: StoreCall): Promise<void> {
     const input = { ...this.#object(key), ...this.#encryption, ...withDigest(body) };
-    await this.#request('write', key, call, (http) =>
+    await this.#commit(key, [{ bytes: body.length, md5: input.ContentMD5 }], call, (http) =>
       this.#client.send(new PutObjectCommand(input), http),
     );
   }
@@ -209,13 +210,18 @@ class S3Store implements Store {
   /** Most stores forget a completed upload, so a repetition after a lost answer is refused. */
   async #completeUpload(
     key: string,
-    { id, parts, bytes }: { id: string | undefined; parts: CompletedPart[]; bytes: number },
+    {
+      id,
+      parts,
+      written,
+    }: { id: string | undefined; parts: CompletedPart[]; written: WrittenPart[] },
     call: StoreCall,
   ): Promise<void> {
     const object = this.#object(key);
     const whole = { ...object, UploadId: id, MultipartUpload: { Parts: parts } };
+    const bytes = written.reduce((sum, part) => sum + part.bytes, 0);
     let mayBeComplete = false;
-    await this.#request('write', key, call, async (http) => {
+    await this.#commit(key, written, call, async (http) => {
       const client = mayBeComplete ? this.#patientClient : this.#client;
       try {
         await client.send(new CompleteMultipartUploadCommand(whole), http);
@@ -227,6 +233,22 @@ class S3Store implements Store {
         if (head?.ContentLength !== bytes) throw error;
       }
     });
+  }
+
+  async #commit(
+    key: string,
+    parts: readonly WrittenPart[],
+    call: StoreCall,
+    send: (http: { abortSignal?: AbortSignal }) => Promise<unknown>,
+  ): Promise<void> {
+    await commit(
+      (onAttempt) =>
+        this.#request('write', key, call, (http) => {
+          onAttempt();
+          return send(http);
+        }),
+      () => consistsOf(this.get(key, call), parts),
+    );
   }
 
   async #abortUpload(key: string, UploadId: string | undefined, call: StoreCall): Promise<void> {

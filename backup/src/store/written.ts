@@ -1,0 +1,60 @@
+/** Recognizes an object as the result of a write whose answer was lost. */
+import { createHash } from 'node:crypto';
+import { codeOf } from '@radondb/runtime';
+import { type Chunks, isNotFound } from './store.ts';
+
+/** Uploads compute these digests anyway. */
+export interface WrittenPart {
+  readonly bytes: number;
+  /** In Base64. */
+  readonly md5: string;
+}
+
+export function writtenPart(body: Uint8Array): WrittenPart {
+  return { bytes: body.length, md5: createHash('md5').update(body).digest('base64') };
+}
+
+/** It reads the content, because an ETag is not a digest in every store or with every encryption. */
+export async function consistsOf(stored: Chunks, parts: readonly WrittenPart[]): Promise<boolean> {
+  const left = parts.filter(({ bytes }) => bytes > 0);
+  let [digest, filled] = [createHash('md5'), 0];
+  for await (const chunk of stored) {
+    for (let offset = 0; offset < chunk.length; ) {
+      const [part] = left;
+      if (part === undefined) return false;
+      const piece = chunk.subarray(offset, offset + part.bytes - filled);
+      digest.update(piece);
+      offset += piece.length;
+      filled += piece.length;
+      if (filled < part.bytes) continue;
+      if (digest.digest('base64') !== part.md5) return false;
+      [digest, filled] = [createHash('md5'), 0];
+      left.shift();
+    }
+  }
+  return left.length === 0;
+}
+
+/**
+ * Runs the request that makes an object appear. A locked bucket refuses its repetition if an earlier
+ * attempt has succeeded without an answer, and the write is then complete.
+ * @param request sends with repetitions, and calls `onAttempt` before each attempt
+ */
+export async function commit(
+  request: (onAttempt: () => void) => Promise<unknown>,
+  isStored: () => Promise<boolean>,
+): Promise<void> {
+  let attempts = 0;
+  try {
+    await request(() => {
+      attempts += 1;
+    });
+  } catch (error) {
+    if (attempts < 2 || codeOf(error) !== 'STORE_DENIED') throw error;
+    // An outage during the look-up must not become a permanent failure.
+    const isOurs = await isStored().catch((cause: unknown) => {
+      throw isNotFound(cause) || codeOf(cause) === 'STORE_DENIED' ? error : cause;
+    });
+    if (!isOurs) throw error;
+  }
+}
