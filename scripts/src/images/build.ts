@@ -6,9 +6,9 @@ import type { DebianArchitecture } from '@radondb/tools';
 import { type Bundle, bundleProgram } from '@radondb/tools/bundle';
 import { userCacheDir } from '@radondb/tools/cache';
 import { baseTree } from './base-layer.ts';
-import { withDebianRoot } from './debian.ts';
+import { type DebianOptions, withDebianRoot } from './debian.ts';
 import { type Layer, layerOf } from './layer.ts';
-import { ImageInputError, lockedFor, readImagesLock } from './lock.ts';
+import { ImageInputError, type ImagesLock, lockedFor, readImagesLock } from './lock.ts';
 import { lockedNode } from './node-binary.ts';
 import { licenses, npmPackages } from './npm-packages.ts';
 import { type BuiltImage, imageOf } from './oci.ts';
@@ -19,13 +19,15 @@ import { file, type Node, treeOf } from './tree.ts';
 export const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const DOCUMENTS = 'usr/share/doc/radondb';
 
-export interface BuildOptions {
+export interface BuildOptions extends Pick<DebianOptions, 'onUpdated'> {
   readonly env: NodeJS.ProcessEnv;
   readonly arch: DebianArchitecture;
   /** The commit; null: not told. */
   readonly revision: string | null;
   /** ISO 8601. */
   readonly created: string;
+  /** Default: scripts/images.lock.json. */
+  readonly lock?: ImagesLock;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -37,13 +39,16 @@ export interface Built {
 
 /** @throws ImageInputError and ToolMissingError for what a person can mend */
 export async function buildImages(options: BuildOptions): Promise<Built> {
-  const { arch, env, signal } = options;
-  const lock = await readImagesLock();
+  const { arch, env, signal, onUpdated } = options;
+  const lock = options.lock ?? (await readImagesLock());
   const version = await productVersion();
-  const debian = lockedFor(lock, arch);
-  const where = { env, cacheDir: userCacheDir(env), arch, signal };
+  const locked = lockedFor(lock, arch);
+  const where = { env, cacheDir: userCacheDir(env), arch, signal, onUpdated };
   const { content: node, sha256 } = await lockedNode(lock, { ...where, root: ROOT });
-  const base = await withDebianRoot(debian, where, (root) => baseTree(root, arch, debian));
+  const { base, debian } = await withDebianRoot(locked, where, async (root, packages) => ({
+    base: await baseTree(root, arch, packages),
+    debian: packages,
+  }));
   const shared = [
     await layerOf(base, 'libraries, authorities, users'),
     await layerOf(

@@ -1,4 +1,4 @@
-/** Debian's packages for the images: from the user's cache, else from the mirror that apt is configured with; never another one than the lock file's. */
+/** Debian's packages for the images: from the user's cache, else from the mirror that apt is configured with. */
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,30 +24,32 @@ export interface DebianOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly cacheDir: string;
   readonly arch: DebianArchitecture;
+  /** Allows the packages that have replaced locked ones, and gets a warning for each. */
+  readonly onUpdated?: ((warning: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Unpacks the locked packages into a folder that `use` gets and that is gone afterwards.
+ * Unpacks the packages into a folder that `use` gets and that is gone afterwards.
  *
- * @throws ImageInputError when the mirror has moved on; ToolMissingError when there is no mirror.
+ * @throws ImageInputError when the mirror has moved on and there is no `onUpdated`; ToolMissingError when there is no mirror.
  */
 export async function withDebianRoot<T>(
   locked: readonly LockedPackage[],
   options: DebianOptions,
-  use: (root: string) => Promise<T>,
+  use: (root: string, packages: readonly LockedPackage[]) => Promise<T>,
 ): Promise<T> {
   const { cacheDir, arch, signal } = options;
   const folder = join(cacheDir, 'images', `debian-${arch.name}`);
   const missing = await notThere(folder, locked);
   const work = await createWorkDir(cacheDir);
   try {
-    if (missing.length > 0) await fetch(missing, folder, work, options);
+    const packages = missing.length > 0 ? await fetch(locked, folder, work, options) : locked;
     const root = join(work, 'root');
     await mkdir(root);
-    const files = locked.map((it) => ({ ...it, uri: '', fileName: fileNameOf(it) }));
+    const files = packages.map((it) => ({ ...it, uri: '', fileName: fileNameOf(it) }));
     await unpackAll({ files, dir: folder, root, onPackage: () => {}, signal });
-    return await use(root);
+    return await use(root, packages);
   } finally {
     await rm(work, { recursive: true, force: true, maxRetries: 3 });
   }
@@ -63,10 +65,10 @@ export async function currentPackages(options: DebianOptions): Promise<readonly 
   }
 }
 
-async function notThere(
+async function notThere<Package extends LockedPackage>(
   folder: string,
-  locked: readonly LockedPackage[],
-): Promise<readonly LockedPackage[]> {
+  locked: readonly Package[],
+): Promise<readonly Package[]> {
   const has = await Promise.all(
     locked.map(async (it) => {
       const content = await readFile(join(folder, fileNameOf(it))).catch(() => null);
@@ -77,27 +79,45 @@ async function notThere(
   return locked.filter((_, index) => has[index] !== true);
 }
 
+/** Takes all packages from one index, whose signature apt checks, so that they fit each other. */
 async function fetch(
-  wanted: readonly LockedPackage[],
+  locked: readonly LockedPackage[],
   folder: string,
   work: string,
   options: DebianOptions,
-): Promise<void> {
+): Promise<readonly LockedPackage[]> {
   const apt = await openApt(work, options);
   const found = await offered(apt);
-  const files = wanted.map((pin) => {
-    const file = found.find((it) => it.name === pin.name);
-    if (file?.version === pin.version && file.sha256 === pin.sha256) return file;
-    throw new ImageInputError(
-      `Debian ${DEBIAN_SUITE} has ${pin.name} ${file?.version ?? '(none)'}, scripts/images.lock.json ${pin.version}: ` +
-        'run npm run images -- --update-lock and read the difference',
-    );
-  });
+  const chosen = locked.map((pin) => choose(pin, found, options));
+  const files = await notThere(folder, chosen);
   const dir = join(work, 'packages');
   await mkdir(dir);
   await downloadAll({ apt, files, dir, onBytes: () => {} });
   await mkdir(folder, { recursive: true });
   for (const file of files) await rename(join(dir, file.fileName), join(folder, fileNameOf(file)));
+  return lockedPackages(chosen);
+}
+
+function choose(
+  pin: LockedPackage,
+  found: readonly PackageFile[],
+  { onUpdated }: DebianOptions,
+): PackageFile {
+  const file = found.find((it) => it.name === pin.name);
+  const has = `Debian ${DEBIAN_SUITE} has ${pin.name} ${file?.version ?? '(none)'}`;
+  if (file?.version === pin.version) {
+    if (file.sha256 === pin.sha256) return file;
+    throw new ImageInputError(
+      `${has} with another checksum than scripts/images.lock.json. Check the mirror that apt uses.`,
+    );
+  }
+  const change = `${has} instead of ${pin.version} of scripts/images.lock.json`;
+  if (file === undefined || onUpdated === undefined)
+    throw new ImageInputError(
+      `${change}: run npm run images -- --update-lock and read the difference`,
+    );
+  onUpdated(`${change}. The images use it, and their SBOMs record it.`);
+  return file;
 }
 
 async function openApt(work: string, options: DebianOptions): Promise<PrivateApt> {

@@ -4,7 +4,7 @@ import { IMAGES, type ImageSpec, labelsOf, NONROOT } from './product.ts';
 export function renderDockerfile(version: string, nodeVersion: string): string {
   return `# Generated from scripts/src/images/product.ts by npm run generate: docker build --target operator|agent .
 # npm run images builds the same root file systems without Docker, as an OCI layout with digests that stay.
-FROM --platform=$BUILDPLATFORM node:${nodeVersion}-trixie AS build
+FROM --platform=$BUILDPLATFORM docker.io/library/node:${nodeVersion}-trixie AS build
 WORKDIR /source
 COPY . .
 RUN npm ci

@@ -78,11 +78,12 @@ async function build(
   if (flags.roots !== undefined && chosen.length > 1)
     throw new ImageInputError('--roots needs one architecture: add --arch amd64 or --arch arm64.');
   const metadata = { revision: flags.revision ?? null, created: createdAt(flags.created, env) };
+  const onUpdated = (warning: string): void => void process.stderr.write(`Warning: ${warning}\n`);
   const images: BuiltImage[] = [];
   const sboms = new Map<string, Buffer>();
   for (const arch of chosen) {
     process.stderr.write(`Building the images for ${arch.name}\n`);
-    const built = await buildImages({ env, arch, ...metadata });
+    const built = await buildImages({ env, arch, onUpdated, ...metadata });
     images.push(...built.images);
     const suffix = chosen.length > 1 ? `-${arch.name}` : '';
     for (const [name, sbom] of built.sboms)

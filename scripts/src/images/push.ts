@@ -65,6 +65,10 @@ export async function pushWithDocker(
   const { env, onProgress } = options;
   const tag = `${options.version}-${new Date().toISOString().replaceAll(/\D/g, '').slice(0, 14)}`;
   const platforms = architectures.map(({ name }) => `linux/${name}`).join(',');
+  const advice =
+    architectures.length > 1
+      ? '\nIf it cannot build several platforms, run docker buildx create --use, or add --arch amd64 or --arch arm64.'
+      : '';
   const folder = await mkdtemp(join(tmpdir(), 'radondb-push-'));
   try {
     const pushed: PushedImage[] = [];
@@ -82,7 +86,8 @@ export async function pushWithDocker(
         checkout,
       ];
       const { code } = await runCommand({ file: 'docker', args }, { env, onStderr: onProgress });
-      if (code !== 0) throw new ImageInputError(`Docker could not build and push ${repository}.`);
+      if (code !== 0)
+        throw new ImageInputError(`Docker could not build and push ${repository}.${advice}`);
       const written = JSON.parse(await readFile(metadata, 'utf8')) as Record<string, string>;
       const digest = written['containerimage.digest'];
       if (digest === undefined)

@@ -75,7 +75,7 @@ suite('images', () => {
       assert.ok(stage.includes(`title="${title}"`));
       assert.ok(stage.includes('USER 65532:65532'));
     }
-    assert.match(text, /^FROM \S+ node:24\.0\.0-/m);
+    assert.match(text, /^FROM \S+ docker\.io\/library\/node:24\.0\.0-/m);
   });
 
   test('the SBOM writes licences as CycloneDX does: an id or an expression', () => {

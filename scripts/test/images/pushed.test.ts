@@ -66,6 +66,17 @@ suite('pushing the images', () => {
     }
   });
 
+  test('a Docker that cannot build two platforms gets advice', async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'radondb-docker-'));
+    t.after(() => rm(folder, { recursive: true }));
+    await writeFile(join(folder, 'docker'), '#!/bin/sh\nexit 1', { mode: 0o755 });
+    const options = { registry: 'r.example', version: '1', env: { PATH: folder }, onProgress() {} };
+    await assert.rejects(
+      pushWithDocker('/source', Object.values(ARCHITECTURES), options),
+      /docker buildx create --use.*--arch amd64/,
+    );
+  });
+
   test('Docker is called once per image and its digest is used', async (t) => {
     const folder = await mkdtemp(join(tmpdir(), 'radondb-docker-'));
     t.after(() => rm(folder, { recursive: true }));
