@@ -135,6 +135,7 @@ describe('an in-place Restore', () => {
 describe('spec.bootstrap.restore', () => {
   const spec = {
     mysql: { version: '9.7' },
+    storage: { size: '20Gi' },
     bootstrap: { restore: { from: { cluster: metadata } } },
   };
   const kept = { clusterId: 'c', members: VOTERS.map((name) => ({ name })), isRestoring: true };
@@ -148,7 +149,13 @@ describe('spec.bootstrap.restore', () => {
     const reports = new Map(
       [first, {}, last].map((it, i) => [VOTERS[i], { member: VOTERS[i], ...empty, ...it }]),
     );
-    const observation = { cluster: { status }, reports, nowMs, bootstrapSource: source };
+    const observation = {
+      cluster: { status },
+      objects: new Map(),
+      reports,
+      nowMs,
+      bootstrapSource: source,
+    };
     return planBootstrap(observation, { metadata, spec: { ...spec, ...changes } }, kept);
   };
 

@@ -78,6 +78,16 @@ describe('a Backup with spec.snapshot', () => {
     });
   });
 
+  it('has the exact size of a vSphere volume, also while its expansion is blocked', async () => {
+    await using world = await aWorld();
+    const annotations = { 'volume.kubernetes.io/storage-provisioner': 'csi.vsphere.vmware.com' };
+    await world.patch(CLAIMS, named('data-demo-1'), { metadata: { annotations } });
+    await world.setStatus(CLAIMS, named('data-demo-1'), { capacity: { storage: '20Gi' } });
+    await world.addBackup('b', SNAPSHOT);
+    assert.equal(world.backup('b').status.snapshot.size, '20Gi');
+    assert.equal(snapshotOf(world, 'b').metadata.annotations['radondb.com/exact-size'], 'true');
+  });
+
   it('B1: is complete only when a Job has read a volume from the snapshot', async () => {
     await using world = await aWorld();
     await world.addBackup('b', SNAPSHOT);

@@ -199,3 +199,65 @@ describe('a new cluster that restores a snapshot', () => {
     assert.deepEqual(seeded(world), ['data-demo-0']);
   });
 });
+
+describe('a snapshot whose driver restores only its exact size', () => {
+  const requestOf = (world, claim) => world.get(CLAIMS, claim).spec.resources.requests.storage;
+  const bind = (world, claim, storage) =>
+    world.edit(CLAIMS, claim, { status: { capacity: { storage } } });
+  const mark = (world) =>
+    world.edit(VOLUME_SNAPSHOTS, NAME, {
+      metadata: { annotations: { 'radondb.com/exact-size': 'true' } },
+    });
+
+  it('gives a new member that size until its claim is bound, unlike any other', async () => {
+    const world = await withSnapshot();
+    world.spec({ storage: { size: '400Gi' }, readers: { replicas: 1 } });
+    await converge(world);
+    assert.equal(requestOf(world, 'data-demo-reader-0'), '400Gi');
+    mark(world);
+    world.spec({ readers: { replicas: 2 } });
+    await converge(world);
+    assert.equal(requestOf(world, 'data-demo-reader-1'), '300Gi');
+    bind(world, 'data-demo-reader-1', '300Gi');
+    await converge(world);
+    assert.equal(requestOf(world, 'data-demo-reader-1'), '400Gi');
+  });
+
+  for (const [outcome, end] of [
+    ['finished', (world) => bind(world, 'data-demo-0', '400Gi')],
+    [
+      'failed',
+      (world) =>
+        world.edit(CLAIMS, 'data-demo-0', {
+          status: { conditions: [{ type: 'ControllerResizeError', status: 'True' }] },
+        }),
+    ],
+  ]) {
+    it(`is restored when the expansion has ${outcome}`, async () => {
+      const restore = { from: { backupRef: { name: 'b' } } };
+      const world = new World({ storage: { size: '400Gi' }, bootstrap: { restore } });
+      addSnapshot(world);
+      mark(world);
+      world.members.stageRestore = async () => {};
+      const status = world.members.status.bind(world.members);
+      world.members.status = async (...call) => ({
+        ...(await status(...call)),
+        disk: { hasData: false },
+      });
+      const run = async () => {
+        for (let turn = 0; turn < 6; turn += 1) {
+          await reconcileOnce(world);
+          for (const part of ['stateful-set', 'kubelet-start']) world.tick(part);
+        }
+        return world.cluster.status.restore.message;
+      };
+      await run();
+      assert.equal(requestOf(world, 'data-demo-0'), '300Gi');
+      bind(world, 'data-demo-0', '300Gi');
+      assert.equal(await run(), 'Waiting for data-demo-0 to be expanded to 400Gi.');
+      assert.equal(requestOf(world, 'data-demo-0'), '400Gi');
+      end(world);
+      assert.equal(await run(), 'Starting.');
+    });
+  }
+});

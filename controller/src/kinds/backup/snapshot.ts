@@ -2,6 +2,7 @@
  * Creates, reads and deletes the VolumeSnapshot of a Backup. Snapshots are read when needed and
  * never watched, so the controller works where their CRDs are not installed.
  */
+
 import { MemberError } from '@radondb/agent-client';
 import {
   authoritySecretName,
@@ -26,6 +27,7 @@ import { objectKey, targetOf } from '@radondb/kube/clusters';
 import { PERSISTENT_VOLUME_CLAIMS, PODS, SECRETS, VOLUME_SNAPSHOTS } from '@radondb/kube/resources';
 import { contentDigest } from '../../content-digest.ts';
 import { NOT_PRUNED } from '../cluster/resources/metadata.ts';
+import { EXACT_SIZE, needsExactSize } from '../cluster/storage/exact-size.ts';
 import { bytesOf, sizeText, volumeOf } from '../cluster/storage/volume.ts';
 import type { KindContext } from '../kind.ts';
 import { isSnapshot, type StoredBackup } from '../stored-backups.ts';
@@ -183,7 +185,8 @@ async function chooseDonor(context: Context, seen: Seen): Promise<SnapshotStep> 
   const startedAt = new Date(nowMs).toISOString();
   const time = timeInName(new Date(nowMs)).replace('-', 'T');
   const id = `${time}Z-${contentDigest([metadata.uid, nowMs]).slice(0, 8)}`;
-  const size = sizeText(Math.max(volume.capacityBytes ?? 0, bytesOf(volume.request)));
+  const exactBytes = needsExactSize(volume.claim) ? volume.capacityBytes : null;
+  const size = sizeText(exactBytes ?? Math.max(volume.capacityBytes ?? 0, bytesOf(volume.request)));
   const { className: storageClassName } = volume;
   const snapshot = {
     name: snapshotName(name, id),
@@ -198,12 +201,14 @@ async function chooseDonor(context: Context, seen: Seen): Promise<SnapshotStep> 
 }
 
 async function create(
-  { client, signal, fieldManager }: Context,
+  { client, read, signal, fieldManager }: Context,
   seen: Seen,
 ): Promise<SnapshotStep> {
   const { metadata, spec, status = {} } = seen.backup;
   const name = status.snapshot?.name ?? '';
   const className = spec.snapshot?.className;
+  const claim = claimName(status.donor ?? '');
+  const isExact = needsExactSize(read(PERSISTENT_VOLUME_CLAIMS, { ...metadata, name: claim }));
   const snapshot = {
     apiVersion: `${VOLUME_SNAPSHOTS.group}/${VOLUME_SNAPSHOTS.version}`,
     kind: VOLUME_SNAPSHOTS.kind,
@@ -211,11 +216,11 @@ async function create(
       name,
       namespace: metadata.namespace ?? 'default',
       labels: clusterLabels(spec.clusterRef.name),
-      annotations: NOT_PRUNED,
+      annotations: { ...NOT_PRUNED, ...(isExact && { [EXACT_SIZE]: 'true' }) },
       ownerReferences: [ownerOf(seen.backup)],
     },
     spec: {
-      source: { persistentVolumeClaimName: claimName(status.donor ?? '') },
+      source: { persistentVolumeClaimName: claim },
       ...(className !== undefined && { volumeSnapshotClassName: className }),
     },
   };

@@ -3,8 +3,10 @@
  * restores, and a cutover then founds the cluster on its data. An optional restore that finds
  * nothing takes the same path with an empty server, so that the cutover is the only decision. Pure.
  */
+
 import {
   type CompleteMysqlCluster,
+  claimName,
   type MemberReport,
   type MysqlClusterStatus,
   targetOrDefault,
@@ -18,11 +20,15 @@ import type { Action } from './actions.ts';
 import type { Kept } from './kept.ts';
 import type { Observation } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
+import { awaitsExpansion } from './storage/exact-size.ts';
+import { volumeOf } from './storage/volume.ts';
 
 const RETRY_MS = 30_000;
 /** The restored data counts as the result of this epoch, and the next one opens first. */
 const RESTORED_EPOCH = 1;
 const STORE_EMPTY = 'StoreEmpty';
+
+type RestoreSpec = NonNullable<NonNullable<CompleteMysqlCluster['spec']['bootstrap']>['restore']>;
 
 export interface BootstrapPlan {
   readonly status: BootstrapStatus | undefined;
@@ -64,9 +70,10 @@ export function planBootstrap(
   const { bootstrapSource: source = new SourceError('The source is not known') } = observation;
   if (source instanceof SourceError)
     return only({ phase: 'Failed', reason: source.code, message: source.message });
-  const { from, to, ignoreConflicts = false, supersedes, optional } = restore;
-  // Whoever names a timeline expects its data.
-  const mayStartEmpty = optional === true && from?.timeline === undefined;
+  const { size } = cluster.spec.storage;
+  if (awaitsExpansion(volumeOf(observation, first.member), size))
+    return only(expanding(first.member, size));
+  const { from, to, ignoreConflicts = false } = restore;
   const order = {
     id,
     clusterId: kept.clusterId,
@@ -75,10 +82,21 @@ export function planBootstrap(
     source,
     to: targetOrDefault(from, to),
     ignoreConflicts,
-    bootstrap: { ...(supersedes && { supersedes }), ...(mayStartEmpty && { mayStartEmpty }) },
+    bootstrap: bootstrapOrder(restore),
   };
   const status = { phase: 'Restoring', message: 'Starting.' } as const;
   return { status, actions: [{ do: 'stage-restore', member: first.member, order }] };
+}
+
+function bootstrapOrder({ from, supersedes, optional }: RestoreSpec) {
+  // Whoever names a timeline expects its data.
+  const mayStartEmpty = optional === true && from?.timeline === undefined;
+  return { ...(supersedes && { supersedes }), ...(mayStartEmpty && { mayStartEmpty }) };
+}
+
+function expanding(member: string, size: string): BootstrapStatus {
+  const message = `Waiting for ${claimName(member)} to be expanded to ${size}.`;
+  return { phase: 'Restoring', message };
 }
 
 /** A member's result counts only for the settings that it was produced with. */

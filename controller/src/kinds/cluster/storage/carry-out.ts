@@ -1,4 +1,5 @@
 /** Writes and deletes claims. */
+import { recordOf } from '@radondb/api';
 import {
   ApiError,
   isAlreadyExists,
@@ -10,7 +11,8 @@ import {
 } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '@radondb/kube/resources';
 import { type Action, EVENT_REASONS, type PlannedEvent } from '../actions.ts';
-import { readSnapshotStatus } from './observe-snapshots.ts';
+import { sizedFor } from './exact-size.ts';
+import { readSnapshot } from './observe-snapshots.ts';
 import { RESIZE_REFUSED } from './volume.ts';
 
 const REFUSAL_LENGTH = 500;
@@ -61,10 +63,10 @@ export async function createClaim(
 ): Promise<void> {
   const { client, record, namespace, fieldManager, signal } = context;
   // Its Backup may not have noticed a deletion yet, and the claim would never be bound.
-  const status = await readSnapshotStatus(client, { namespace, name }, signal);
-  if (status?.['readyToUse'] !== true) return;
+  const snapshot = await readSnapshot(client, { namespace, name }, signal);
+  if (snapshot === null || recordOf(snapshot['status'])['readyToUse'] !== true) return;
   try {
-    await client.create(CLAIMS, claim, { signal, fieldManager });
+    await client.create(CLAIMS, sizedFor(snapshot, claim), { signal, fieldManager });
     record(event);
   } catch (error) {
     if (!(error instanceof ApiError) || error.code >= 500 || error.code === 429) throw error;

@@ -1,7 +1,9 @@
 /** Whether one volume is expanded now, to which size, and otherwise why not. Pure. */
+
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
 import type { VolumeReport } from '@radondb/api/agent-protocol';
 import { DEFAULT_EXPAND_STEP, DEFAULT_EXPAND_THRESHOLD, type Expand } from '@radondb/api/v1';
+import { isFromSnapshot } from './exact-size.ts';
 import { type Notice, STORAGE_REASONS as R } from './reasons.ts';
 import { bytesOf, GIB, MIB, type Resize, sizeText, type Volume } from './volume.ts';
 
@@ -29,6 +31,8 @@ export interface Growth {
 
 export function decideGrowth(input: GrowthInput): Growth {
   const { volume, spec } = input;
+  // It may start below spec.storage.size, and Kubernetes resizes only a bound claim.
+  if (volume.capacityBytes === null && isFromSnapshot(volume)) return {};
   const declared = bySpec(input);
   if (declared !== null) return requesting(volume, declared, true);
   // A second request would only restart the provider's cool-down, or hide the first one's error.

@@ -55,13 +55,14 @@ export async function observeSnapshots(
   if (!('store' in source)) return (ref ?? id) !== undefined ? unavailable(source.message) : {};
   if (source.backup === undefined) return {};
   const name = snapshotName(source.name, source.backup);
-  const found = await readSnapshotStatus(client, { namespace, name }, signal);
+  const found = await readSnapshot(client, { namespace, name }, signal);
   if (found === null) {
     const problem = `The VolumeSnapshot ${name} does not exist`;
     return backup?.status?.snapshot === undefined ? {} : unavailable(problem);
   }
-  if (found['readyToUse'] !== true) return unavailable(`The VolumeSnapshot ${name} is not ready`);
-  const size = String(found['restoreSize'] ?? backup?.status?.snapshot?.size ?? '0');
+  const { readyToUse, restoreSize } = recordOf(found['status']);
+  if (readyToUse !== true) return unavailable(`The VolumeSnapshot ${name} is not ready`);
+  const size = String(restoreSize ?? backup?.status?.snapshot?.size ?? '0');
   // Only the first claim is as large as the snapshot. The other members clone into spec.storage.size.
   const needed = Math.min(bytesOf(size), roomFor(backup?.status?.bytes ?? Infinity));
   if (needed <= bytesOf(storage?.size ?? DEFAULT_STORAGE_SIZE))
@@ -75,16 +76,16 @@ function unavailable(problem: string): Found {
 }
 
 /** Null if the VolumeSnapshot or its CRD does not exist, or may not be read. */
-export async function readSnapshotStatus(
+export async function readSnapshot(
   client: Pick<KubeReader, 'get'>,
   name: ObjectName,
   signal: AbortSignal,
-): Promise<Readonly<Record<string, unknown>> | null> {
+): Promise<KubeObject | null> {
   const found = await client
     .get(VOLUME_SNAPSHOTS, name, { signal })
     .catch(unless((error) => isNotFound(error) || isForbidden(error)));
   const isThere = found !== null && found.metadata.deletionTimestamp === undefined;
-  return isThere ? recordOf(found['status']) : null;
+  return isThere ? found : null;
 }
 
 /** After a longer time, catching up would take longer than a clone. */

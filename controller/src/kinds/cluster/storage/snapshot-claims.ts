@@ -2,6 +2,7 @@
  * Claims that are created from a volume snapshot: that of the member that restores a new cluster,
  * and those of new members. They are created before the StatefulSet would create empty ones. Pure.
  */
+
 import { claimName, readersSetName, recordOf, statefulSetName } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from '../actions.ts';
@@ -9,6 +10,7 @@ import { readConfig } from '../kept.ts';
 import type { Observation, SnapshotSource } from '../observation.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { FROM_SNAPSHOT, snapshotSource, volumeClaim } from '../resources/volume-claim.ts';
+import { isFromSnapshot } from './exact-size.ts';
 import { bytesOf, isOutdated, volumeOf } from './volume.ts';
 
 interface NewClaim {
@@ -27,9 +29,7 @@ export interface SnapshotClaims {
 export function planSnapshotClaims(observation: Observation, model: ClusterModel): SnapshotClaims {
   const all = [...model.members, ...(model.readers?.members ?? [])].map(({ name }) => name);
   const volumes = all.flatMap((member) => volumeOf(observation, member) ?? []);
-  const existing = volumes
-    .filter(({ claim }) => Boolean(claim.metadata.annotations?.[FROM_SNAPSHOT]))
-    .map(({ member }) => member);
+  const existing = volumes.filter(isFromSnapshot).map(({ member }) => member);
   const { bootstrapSnapshot: snapshot } = observation;
   // Retained claims would give the cluster the identity that the snapshot has too.
   const isRestore = snapshot !== undefined && volumes.length === 0 && model.clusterId === model.uid;
