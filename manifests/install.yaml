@@ -3834,10 +3834,10 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 512
-                          description: "Image whose entry point is mysqld_exporter. Default: prom/mysqld-exporter:v0.18.0."
+                          description: "Image whose entry point is mysqld_exporter. Default in new clusters: docker.io/prom/mysqld-exporter:v0.18.0."
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
-                              message: must be the name of an image, such as prom/mysqld-exporter:v0.18.0
+                              message: must be the name of an image, such as docker.io/prom/mysqld-exporter:v0.18.0
                               reason: FieldValueInvalid
                         collectors:
                           type: array
@@ -4992,6 +4992,11 @@ spec:
                           - whenUnsatisfiable
                           - maxSkew
                         description: A topology spread constraint. The operator sets the label selector.
+                        x-kubernetes-validations:
+                          - rule: "!has(self.minDomains) || self.whenUnsatisfiable == 'DoNotSchedule'"
+                            message: is valid only with DoNotSchedule
+                            reason: FieldValueForbidden
+                            fieldPath: .minDomains
                         properties:
                           topologyKey:
                             type: string
@@ -5013,6 +5018,11 @@ spec:
                             minimum: 1
                             maximum: 7
                             description: Maximum difference in the number of members between two domains.
+                          minDomains:
+                            type: integer
+                            minimum: 1
+                            maximum: 8
+                            description: Number of domains to spread over, even if fewer have nodes now. Requires DoNotSchedule.
                     priorityClassName:
                       type: string
                       maxLength: 253
@@ -8505,7 +8515,7 @@ spec:
               value: registry.invalid/mysql-agent:0.2.0
             # Of clusters that the webhook has not given one, as there.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=mysql:8.4.13,9.7=mysql:9.7.4
+              value: 8.4=docker.io/library/mysql:8.4.13,9.7=docker.io/library/mysql:9.7.4
           ports:
             - name: health
               containerPort: 8080
@@ -8780,7 +8790,7 @@ spec:
           env:
             # What today's operator would choose: written into each new cluster, so that no later operator changes it.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=mysql:8.4.13,9.7=mysql:9.7.4
+              value: 8.4=docker.io/library/mysql:8.4.13,9.7=docker.io/library/mysql:9.7.4
             - name: NODE_OPTIONS
               value: --max-old-space-size=48 --max-semi-space-size=2
             - name: MALLOC_ARENA_MAX

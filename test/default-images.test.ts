@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 
-for (const file of ['install.yaml', 'helm/radondb-mysql/values.yaml'])
+for (const file of ['install.yaml', 'helm/radondb-mysql/values.yaml']) {
   test(`manifests/${file} names our images only in a registry that cannot resolve`, () => {
     const text = readFileSync(new URL(`../manifests/${file}`, import.meta.url), 'utf8');
     assert.deepEqual(
@@ -10,3 +11,12 @@ for (const file of ['install.yaml', 'helm/radondb-mysql/values.yaml'])
       new Set(['registry.invalid/mysql-operator', 'registry.invalid/mysql-agent']),
     );
   });
+
+  test(`manifests/${file} names the default MySQL images with their registry`, () => {
+    const text = readFileSync(new URL(`../manifests/${file}`, import.meta.url), 'utf8');
+    assert.deepEqual(
+      new Set(text.match(/[\w./-]*mysql:\d+\.\d+\.\d+/g)),
+      new Set(Object.values(DEFAULT_MYSQL_IMAGES)),
+    );
+  });
+}

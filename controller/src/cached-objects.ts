@@ -8,12 +8,10 @@ import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { isPodReady } from './kinds/cluster/pod-facts.ts';
+import { LAST_APPLIED } from './kinds/cluster/resources/metadata.ts';
 import { MYSQL_CONTAINER } from './kinds/cluster/resources/pod-template.ts';
 import { whyUnscheduled } from './kinds/cluster/storage/state.ts';
 import { imageIn } from './kinds/cluster/upgrade/facts.ts';
-
-/** kubectl's own copy of the whole object. */
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 export function cachedPart(resource: Resource): (object: KubeObject) => KubeObject {
   switch (resource) {

@@ -19,6 +19,8 @@ spec:
     config:
       max_connections: 200
       long_query_time: 1
+    # Each member requests 250m CPU by default. GKE Autopilot may require 500m:
+    # resources: { requests: { cpu: 500m } }
   ha:
     failover:
       # false disables automatic failover.

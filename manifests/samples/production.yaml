@@ -91,11 +91,12 @@ spec:
         operator: Equal
         value: mysql
         effect: NoSchedule
-    # Members must be spread evenly over the zones. They are not scheduled on nodes without a zone label.
+    # Members must be spread evenly over three zones. They are not scheduled on nodes without a zone label.
     topologySpreadConstraints:
       - topologyKey: topology.kubernetes.io/zone
         whenUnsatisfiable: DoNotSchedule
         maxSkew: 1
+        minDomains: 3
       - topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
         maxSkew: 1

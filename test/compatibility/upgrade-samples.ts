@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { imageSpellings } from '@radondb/api';
 import { parseAllDocuments } from 'yaml';
 import { apiCall } from '../integration/controller/api-call.ts';
 import {
@@ -58,6 +59,7 @@ function upgradeSamples(released) {
     (await sets()).map(({ metadata, spec }) => [
       metadata.name,
       spec.template.metadata.annotations[REVISION],
+      spec.template.spec.containers[0].image,
     ]);
 
   const until = waiting({
@@ -130,6 +132,18 @@ function upgradeSamples(released) {
     await until('all templates have the new agent', async () => (await sets()).every(hasNewAgent));
     assert.deepEqual(await revisions(), earlier.revisions);
     await until('all samples are Ready again', async () => (await clusters()).every(isSettled));
+    assert.deepEqual(await pods(), earlier.pods);
+
+    // This is what the manual advises for CRI-O.
+    for (const { metadata } of await clusters()) {
+      const [, , short] = earlier.revisions.find(([name]) => name === metadata.name);
+      const patch = JSON.stringify({ spec: { mysql: { image: imageSpellings(short).at(-1) } } });
+      await run('patch', '-n', 'default', 'myc', metadata.name, '--type=merge', '-p', patch);
+    }
+    await until('all templates name the registry', async () =>
+      (await revisions()).every(([, , image]) => image.startsWith('docker.io/')),
+    );
+    await until('all samples have settled', async () => (await clusters()).every(isSettled));
     assert.deepEqual(await pods(), earlier.pods);
   });
 }

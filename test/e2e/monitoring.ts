@@ -26,7 +26,7 @@ async function importExporter(nodes: NodeCluster) {
   const libraries = execFileSync('ldd', [debian], { encoding: 'utf8' }).match(/\/\S+/g);
   const tree = [program, ...libraries].map((path) => [path.slice(1), readFileSync(path)]);
   const file = join(nodes.folder, 'exporter.tar');
-  const name = `docker.io/${DEFAULT_EXPORTER_IMAGE}`;
+  const name = DEFAULT_EXPORTER_IMAGE;
   await layoutArchive({ file, name, entrypoint: [program], tree });
   await nodes.importImages(file);
 }

@@ -151,7 +151,10 @@ describe('the Helm chart', {
     assert.equal(pod.containers[0].imagePullPolicy, 'Always');
     const env = Object.fromEntries(pod.containers[0].env.map((it: Json) => [it.name, it.value]));
     assert.equal(env['RADONDB_AGENT_IMAGE'], `mirror/agent@${digest}`);
-    assert.equal(env['RADONDB_MYSQL_IMAGES'], '8.4=mysql:8.4.13,9.7=mirror/mysql:9.7.4');
+    assert.equal(
+      env['RADONDB_MYSQL_IMAGES'],
+      '8.4=docker.io/library/mysql:8.4.13,9.7=mirror/mysql:9.7.4',
+    );
     assert.equal(env['RADONDB_LOG_LEVEL'], 'debug');
     assert.equal(webhook.spec.replicas, 3);
     const { hostNetwork, containers } = webhook.spec.template.spec;

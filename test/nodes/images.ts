@@ -8,7 +8,7 @@ import { layoutArchive } from './layout-archive.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const FOLDER = join(ROOT, '.build/nodes');
-export const MYSQL_IMAGE = `docker.io/library/${DEFAULT_MYSQL_IMAGES['9.7']}`;
+export const MYSQL_IMAGE = DEFAULT_MYSQL_IMAGES['9.7'];
 /** The default of the first release. */
 const RELEASED_MYSQL_IMAGE = 'docker.io/library/mysql:9.7';
 /** Every node unpacks what is in the image. */

@@ -5,8 +5,10 @@
  *
  * To change a default, append a version. Never edit one that has been released.
  */
+
 import type { Config } from '../my-cnf/dynamic-variables.ts';
 import { readVariableName } from '../my-cnf/variable-name.ts';
+import { DEFAULT_EXPORTER_IMAGE } from '../v1/monitoring.ts';
 
 export interface VersionedDefaults {
   /** Server settings that apply unless `spec.mysql.config` has them. */
@@ -27,6 +29,8 @@ export interface VersionedDefaults {
   readonly plansForWorkers: boolean;
   /** Whether a MysqlDatabase without a collation is created with `collation_server`. */
   readonly inheritsCollation: boolean;
+  /** The default of `spec.monitoring.exporter.image`. */
+  readonly exporterImage: string;
   /** The defaults of `spec.binlog`. */
   readonly binlog: { readonly maxAge: string; readonly maxVolumePercent: number };
 }
@@ -41,6 +45,7 @@ const FIRST: VersionedDefaults = {
   platformDefaults: false,
   plansForWorkers: false,
   inheritsCollation: false,
+  exporterImage: 'prom/mysqld-exporter:v0.18.0',
   binlog: { maxAge: '720h', maxVolumePercent: 100 },
 };
 
@@ -60,6 +65,7 @@ const SECOND: VersionedDefaults = {
   platformDefaults: true,
   plansForWorkers: false,
   inheritsCollation: false,
+  exporterImage: FIRST.exporterImage,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
 
@@ -70,7 +76,12 @@ const THIRD: VersionedDefaults = {
   plansForWorkers: true,
 };
 
-const FOURTH: VersionedDefaults = { ...THIRD, immediateOnCrash: true, inheritsCollation: true };
+const FOURTH: VersionedDefaults = {
+  ...THIRD,
+  immediateOnCrash: true,
+  inheritsCollation: true,
+  exporterImage: DEFAULT_EXPORTER_IMAGE,
+};
 
 const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD, FOURTH];
 

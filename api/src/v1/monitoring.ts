@@ -3,7 +3,7 @@ import { quantitySchema } from './quantity.ts';
 import { withinLimit } from './resources.ts';
 import { closed, listAtomic, rules } from './structural.ts';
 
-export const DEFAULT_EXPORTER_IMAGE = 'prom/mysqld-exporter:v0.18.0';
+export const DEFAULT_EXPORTER_IMAGE = 'docker.io/prom/mysqld-exporter:v0.18.0';
 export const EXPORTER_PORT = 9105;
 
 /** The collectors that work with stock MySQL and the managed account. A wrong flag ends the sidecar. */
@@ -52,7 +52,7 @@ const exporterSchema = Type.Object(
         minLength: 1,
         maxLength: 512,
         pattern: '^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$',
-        description: `Image whose entry point is mysqld_exporter. Default: ${DEFAULT_EXPORTER_IMAGE}.`,
+        description: `Image whose entry point is mysqld_exporter. Default in new clusters: ${DEFAULT_EXPORTER_IMAGE}.`,
         'x-radondb-message': `must be the name of an image, such as ${DEFAULT_EXPORTER_IMAGE}`,
       }),
     ),

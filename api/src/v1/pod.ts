@@ -93,8 +93,25 @@ const spreadSchema = Type.Object(
       maximum: 7,
       description: 'Maximum difference in the number of members between two domains.',
     }),
+    minDomains: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 8,
+        description:
+          'Number of domains to spread over, even if fewer have nodes now. Requires DoNotSchedule.',
+      }),
+    ),
   },
-  { ...closed, description: 'A topology spread constraint. The operator sets the label selector.' },
+  {
+    ...closed,
+    description: 'A topology spread constraint. The operator sets the label selector.',
+    ...rules({
+      rule: "!has(self.minDomains) || self.whenUnsatisfiable == 'DoNotSchedule'",
+      message: 'is valid only with DoNotSchedule',
+      reason: 'FieldValueForbidden',
+      fieldPath: '.minDomains',
+    }),
+  },
 );
 
 /** The part of a pod that a person may shape. */

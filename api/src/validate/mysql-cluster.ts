@@ -42,12 +42,18 @@ import {
   checkServices,
   warnOfNoClients,
 } from './networking.ts';
-import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './pod.ts';
+import {
+  checkMinDomains,
+  checkPodKeys,
+  checkSelectors,
+  checkSpread,
+  checkTolerations,
+} from './pod.ts';
 import { checkPodSettings, warnOfNewUser, warnOfRelayPort } from './pod-settings.ts';
 import { checkPrimary, warnOfAbsentVoters } from './primary.ts';
 import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
-import { checkResources } from './resources.ts';
+import { checkResources, warnOfCpuLimit } from './resources.ts';
 import { checkBootstrap, checkBootstrapUpdate } from './restore.ts';
 import { warnOfRiskySettings } from './risky-settings.ts';
 import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
@@ -84,6 +90,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkPodKeys,
   checkTolerations,
   checkSpread,
+  checkMinDomains,
   checkPodSettings,
   checkServices,
   checkNetworkPolicy,
@@ -104,6 +111,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfFixedSettings,
   warnOfBufferPool,
   warnOfWorkerMemory,
+  warnOfCpuLimit,
   warnOfRiskySettings,
   warnOfBinlogExpiry,
   warnOfUnusedBinlogService,

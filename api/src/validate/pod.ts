@@ -66,6 +66,13 @@ export const checkSpread: ProblemRule = ({ spec }) => {
   });
 };
 
+export const checkMinDomains: ProblemRule = ({ spec }) =>
+  spec.pod.topologySpreadConstraints.flatMap(({ minDomains, whenUnsatisfiable }, index) => {
+    if (minDomains === undefined || whenUnsatisfiable === 'DoNotSchedule') return [];
+    const field = `spec.pod.topologySpreadConstraints[${index}].minDomains`;
+    return [{ field, reason: 'FieldValueForbidden', message: 'is valid only with DoNotSchedule' }];
+  });
+
 export const checkSelectors: ProblemRule = ({ spec }) => [
   ...checkSelectorsIn(spec.pod.affinity, 'spec.pod.affinity'),
   ...checkSelectorsIn(spec.accounts, 'spec.accounts'),

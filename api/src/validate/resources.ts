@@ -2,7 +2,7 @@ import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
 import { parseQuantity } from '../quantity.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { ContainerAmounts } from '../v1/containers.ts';
-import type { ProblemRule } from './rule.ts';
+import type { ProblemRule, WarningRule } from './rule.ts';
 
 const LEAST_MEMORY = '512Mi';
 const LEAST_PROXY_MEMORY = '128Mi';
@@ -19,6 +19,14 @@ export const checkResources: ProblemRule = ({ spec }) => [
   ),
   ...checkProxyAmounts(spec.routing.proxy?.resources),
 ];
+
+/** On a node with many cores, mysqld can use up a small quota before the agent renews its lease. */
+export const warnOfCpuLimit: WarningRule = ({ spec }) => {
+  if (parseQuantity(spec.mysql.resources.limits.cpu ?? 1) >= parseQuantity(1)) return [];
+  const message =
+    'is less than one core, so a burst of queries can throttle the agent and pause writes: remove the limit, or use whole cores';
+  return [{ field: 'spec.mysql.resources.limits.cpu', message }];
+};
 
 function checkProxyAmounts(resources: ContainerAmounts = {}): readonly FieldProblem[] {
   const path = 'spec.routing.proxy.resources';

@@ -43,6 +43,7 @@ export function whyNotReady(
 const TODO_OF_POD: Readonly<Record<string, string>> = Object.freeze({
   ErrImagePull: 'check spec.mysql.image, and whether the nodes may pull it',
   ImagePullBackOff: 'check spec.mysql.image, and whether the nodes may pull it',
+  ImageInspectError: 'the name may lack its registry: see "CRI-O" in docs/guides/platforms.md',
   InvalidImageName: 'correct spec.mysql.image',
   Unschedulable:
     'the pod cannot be scheduled: check spec.mysql.resources, spec.pod and the storage class, or add nodes',

@@ -105,7 +105,8 @@ export class ApiWorld {
     this.#objects.delete(`${resource.kind}/shop/${name}`);
   }
 
-  readonly client: KubeWriter & Pick<KubeReader, 'get'> = {
+  readonly client: KubeWriter & Pick<KubeReader, 'get' | 'list'> = {
+    list: async (resource) => ({ items: this.all(resource) }),
     get: async (resource, { name }) => {
       this.reads.push(`${resource.kind} ${name}`);
       const found = this.get(resource, name);

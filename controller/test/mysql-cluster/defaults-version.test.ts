@@ -125,3 +125,11 @@ suite('versioned defaults', () => {
     });
   }
 });
+
+test('an earlier cluster keeps the short name of the exporter image', async () => {
+  const world = await anEarlierCluster();
+  world.spec({ monitoring: { exporter: { enabled: true } } });
+  await converge(world);
+  const { containers } = world.get(STATEFUL_SETS, 'demo').spec.template.spec;
+  assert.equal(containers[1].image, 'prom/mysqld-exporter:v0.18.0');
+});

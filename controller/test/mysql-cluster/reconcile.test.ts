@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { ReconcileResult } from '@radondb/kube';
-import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { DEPLOYMENTS, MYSQL_CLUSTERS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { pauseAmong } from '../../src/kinds/cluster/plan.ts';
 import { createMysqlClusterReconcile, isWorthWriting } from '../../src/kinds/cluster/reconcile.ts';
@@ -11,6 +11,7 @@ function aReconcile(world: World) {
   const { client, members, readCached: read } = world;
   const reconcile = createMysqlClusterReconcile({
     ...{ client, members, read, operator: OPERATOR, now: () => world.nowMs },
+    proxyPods: { of: () => [] },
     events: {
       record: ({ type, reason, action, note }) =>
         void world.events.push({ type, reason, action, note }),
@@ -148,4 +149,34 @@ suite('whether a status is written', () => {
     assert.equal(isWritten([5_000, 19_000], [300, 300]), true);
     assert.equal(isWritten([300, 300], []), true);
   });
+});
+
+test('what an admission webhook rewrites is applied once, and later changes still are', async () => {
+  const world = new World();
+  world.capabilities = ['proxy-v1', 'application-secret-v1'];
+  const { apply } = world.client;
+  world.client.apply = (resource, object, options) => {
+    const admitted = structuredClone(object);
+    const [container] = admitted.spec?.template?.spec.containers ?? [];
+    if (container) container.resources.requests.cpu = '7';
+    return apply(resource, admitted, options);
+  };
+  const reconcile = aReconcile(world);
+  const applied = async () => {
+    world.writes.length = 0;
+    for (let turn = 0; turn < 10; turn += 1) {
+      await reconcile();
+      world.settle();
+    }
+    return world.writes.flatMap((it) => /^apply (StatefulSet|Deployment)/.exec(it)?.[1] ?? []);
+  };
+  assert.deepEqual(await applied(), ['StatefulSet']);
+  assert.equal((await reconcile()).requeueAfterMs, 10_000);
+  world.spec({ routing: { proxy: { enabled: true } } });
+  assert.deepEqual(await applied(), ['Deployment']);
+  world.edit(STATEFUL_SETS, 'demo', { spec: { revisionHistoryLimit: 9 } });
+  world.edit(DEPLOYMENTS, 'demo-proxy', { spec: { replicas: 9 } });
+  assert.deepEqual(await applied(), ['StatefulSet', 'Deployment']);
+  world.spec({ mysql: { resources: { requests: { cpu: '1' } } } });
+  assert.deepEqual(await applied(), ['StatefulSet']);
 });

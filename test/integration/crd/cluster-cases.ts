@@ -392,6 +392,25 @@ const NEW: readonly ClusterCase[] = [
     ],
   },
   {
+    name: 'minDomains in a constraint that is only a preference',
+    good: pod({
+      topologySpreadConstraints: [
+        { topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule', maxSkew: 1, minDomains: 3 },
+      ],
+    }),
+    bad: pod({
+      topologySpreadConstraints: [
+        { topologyKey: 'zone', whenUnsatisfiable: 'ScheduleAnyway', maxSkew: 1, minDomains: 3 },
+      ],
+    }),
+    refused: [
+      {
+        field: 'spec.pod.topologySpreadConstraints[0].minDomains',
+        message: 'only with DoNotSchedule',
+      },
+    ],
+  },
+  {
     name: 'two spreads over one kind of place',
     good: pod({
       topologySpreadConstraints: [

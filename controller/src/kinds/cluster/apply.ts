@@ -18,11 +18,13 @@ import { NETWORK_POLICIES, PODS, SECRETS, SERVICES, STATEFUL_SETS } from '@radon
 import { messageOf } from '@radondb/runtime';
 import { renewCertificates } from '../../certificates/certificates.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
+import { admittedDigest } from './admitted.ts';
 import { findForeign, findForeignClaim } from './foreign.ts';
 import { newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
 import type { Observation } from './observation.ts';
 import { orderOperation, storeOperations } from './operations/carry-out.ts';
+import { covers } from './resources/covers.ts';
 import { NOT_PRUNED } from './resources/metadata.ts';
 import type { DesiredObject } from './resources/model.ts';
 import {
@@ -48,6 +50,8 @@ export interface ApplyDeps {
   readonly members: MemberClient;
   readonly record: (event: PlannedEvent) => void;
   readonly now: () => string;
+  /** Collects `Observation.admitted`. */
+  readonly admitted?: Map<string, string>;
 }
 
 interface Step {
@@ -268,9 +272,11 @@ async function write(
   object: ObjectToWrite,
 ): Promise<void> {
   try {
-    await deps.client.apply(resource, object, {
+    const stored = await deps.client.apply(resource, object, {
       ...{ signal, fieldManager: FIELD_MANAGER, force: true },
     });
+    if (!covers(stored, object))
+      deps.admitted?.set(objectKey(resource.kind, object.metadata.name), admittedDigest(stored));
   } catch (error) {
     if (isRefusal(error)) {
       deps.record({

@@ -39,10 +39,12 @@ export interface Observation {
   readonly cluster: KubeObject;
   /** Objects of the cluster that exist, by `KIND/NAME`. */
   readonly objects: ReadonlyMap<string, KubeObject>;
+  /** By `KIND/NAME`, the digest of what an admission webhook made of the last apply. */
+  readonly admitted?: ReadonlyMap<string, string>;
   /** What the members say; null: asked, and no answer. Only of pods that exist. */
   readonly reports: ReadonlyMap<string, MemberReport | null>;
   readonly operator: OperatorSettings;
-  /** The zone of each voter, where `spec.primary` names zones. */
+  /** The zone of each voter, where it is known. */
   readonly zones?: ReadonlyMap<string, string>;
   /** Only while the certificate of mysqld comes from a user's Secret or from cert-manager. */
   readonly serverSource?: ServerSource;

@@ -1,4 +1,5 @@
 /** Which objects differ from what they should be. Pure. */
+
 import { isDeepStrictEqual } from 'node:util';
 import {
   binlogServiceName,
@@ -10,9 +11,9 @@ import {
 import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from './actions.ts';
+import { isApplied } from './admitted.ts';
 import type { Observation } from './observation.ts';
 import { covers } from './resources/covers.ts';
-import { APPLIED_ANNOTATION } from './resources/metadata.ts';
 import type { ClusterModel, DesiredObject } from './resources/model.ts';
 import { desiredObjects } from './resources/objects.ts';
 import {
@@ -21,6 +22,7 @@ import {
   readerTemplate,
   revisionOf,
 } from './resources/pod-template.ts';
+import { respelledModels } from './resources/respelled.ts';
 
 export interface ObjectsPlan {
   readonly actions: readonly Action[];
@@ -36,6 +38,8 @@ export interface TemplatePlan {
   readonly revision: string;
   /** A pod that is deleted now comes back with that revision. */
   readonly isTemplateSeen: boolean;
+  /** Whether that revision differs only in the spelling of image names. */
+  readonly isRespelled: (revision: string) => boolean;
 }
 
 export function planObjects(observation: Observation, model: ClusterModel): ObjectsPlan {
@@ -48,14 +52,15 @@ export function planObjects(observation: Observation, model: ClusterModel): Obje
   actions.push(...unwantedObjects(observation, desired));
   const map = objectKey('ConfigMap', configMapName(model.name));
   const isNew = set === undefined && !observation.objects.has(map);
+  const resources = model.readers?.resources;
   return {
     actions: isNew ? [...actions, created(model)] : actions,
     cluster: model.name,
-    voters: templatePlan(set, revisionOf(podTemplate(model))),
+    voters: templatePlan(set, model, podTemplate),
     readers:
-      model.readers === null
+      resources === undefined
         ? null
-        : templatePlan(readers, revisionOf(readerTemplate(model, model.readers.resources))),
+        : templatePlan(readers, model, (it) => readerTemplate(it, resources)),
   };
 }
 
@@ -76,20 +81,29 @@ function unwantedObjects(
     });
 }
 
-function templatePlan(set: KubeObject | undefined, revision: string): TemplatePlan {
-  return { revision, isTemplateSeen: set !== undefined && isSeen(set, revision) };
+function templatePlan(
+  set: KubeObject | undefined,
+  model: ClusterModel,
+  template: typeof podTemplate,
+): TemplatePlan {
+  const revision = revisionOf(template(model));
+  let respelled: readonly string[] | undefined;
+  return {
+    revision,
+    isTemplateSeen: set !== undefined && isSeen(set, revision),
+    isRespelled(other) {
+      respelled ??= respelledModels(model).map((it) => revisionOf(template(it)));
+      return respelled.includes(other);
+    },
+  };
 }
 
-function actionFor({ resource, object }: DesiredObject, { objects }: Observation): Action | null {
-  const { name, annotations } = object.metadata;
-  const found = objects.get(objectKey(resource.kind, name));
+function actionFor({ resource, object }: DesiredObject, observation: Observation): Action | null {
+  const { name } = object.metadata;
+  const found = observation.objects.get(objectKey(resource.kind, name));
   // Its deletion is under way: it is made anew when it is gone.
   if (found?.metadata.deletionTimestamp !== undefined) return null;
-  const isSame =
-    found !== undefined &&
-    found.metadata.annotations?.[APPLIED_ANNOTATION] === annotations?.[APPLIED_ANNOTATION] &&
-    covers(found, object);
-  if (isSame) return null;
+  if (isApplied(observation, object, found)) return null;
   if (resource.kind === 'StatefulSet' && found !== undefined && !canBeApplied(found, object)) {
     return { do: 'recreate-stateful-set', name, uid: found.metadata.uid };
   }

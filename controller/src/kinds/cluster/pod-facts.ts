@@ -22,6 +22,8 @@ export interface PodFacts {
   readonly isExporterDown?: boolean;
   /** Another sidecar that is not running, with the same effect. */
   readonly downSidecar?: string;
+  /** The node cannot get the image of one of its containers. */
+  readonly lacksImage?: boolean;
   /** Set by `gateRestarts`. The rollout restarts exactly the pods that have it. */
   readonly restart?: Restart | undefined;
 }
@@ -60,9 +62,14 @@ function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
     isPlaced: Boolean(recordOf(pod['spec'])['nodeName']) || mysql !== undefined,
     isRunning: recordOf(mysql?.['state'])['running'] !== undefined,
     isReady: isPodReady(pod['status']),
+    ...(containers.some(waitsForImage) && { lacksImage: true }),
     ...(down && { downSidecar: String(down['name']) }),
     ...(exporter && { isExporterDown: recordOf(exporter['state'])['running'] === undefined }),
   };
+}
+
+function waitsForImage({ state }: Readonly<Record<string, unknown>>): boolean {
+  return /^(Err)?Image/.test(String(recordOf(recordOf(state)['waiting'])['reason']));
 }
 
 export function isPodReady(status: unknown): boolean {

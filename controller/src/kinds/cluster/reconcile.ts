@@ -53,12 +53,14 @@ export interface MysqlClusterDeps extends ObserveDeps {
 
 export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
   const writtenAt = new Map<string, number>();
+  const admittedOf = new Map<string, Map<string, string>>();
   const handOvers = new HandOverPauses(deps.random ?? Math.random);
   const disconnections = new DisconnectionEvents();
   return async (key, { signal }) => {
     const cluster = deps.read(MYSQL_CLUSTERS, nameOfKey(key));
     if (cluster === undefined) {
       writtenAt.delete(key);
+      admittedOf.delete(key);
       handOvers.forget(key);
       disconnections.forget(key);
       deps.accounts?.forget(key);
@@ -66,7 +68,9 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     }
     // Its objects go with it: they are owned by it. Nothing is left to do, so nothing of ours can hang.
     if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
-    const observation = await observe(deps, cluster, signal);
+    const admitted = admittedOf.get(key) ?? new Map<string, string>();
+    admittedOf.set(key, admitted);
+    const observation = { ...(await observe(deps, cluster, signal)), admitted };
     const plan = planMysqlCluster(observation);
     const planned = deps.backups?.withCondition(key, plan.status) ?? plan.status;
     const status = deps.accounts?.withConditions(observation, planned) ?? planned;
@@ -83,7 +87,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     try {
       const { client, members } = deps;
       const now = (): string => new Date(deps.now()).toISOString();
-      await applyActions({ client, members, record, now }, observation, actions, signal);
+      await applyActions({ client, members, record, now, admitted }, observation, actions, signal);
     } finally {
       const at = writtenAt.get(key) ?? 0;
       const isDue = observation.nowMs - at >= VOLATILE_EVERY_MS;

@@ -50,7 +50,12 @@ export function restartsOf(
   ].filter((it) => it !== false);
 }
 
-/** The pod was created from the current template. */
+/** The pod was created from the current template, or runs its images under other names. */
 export function isCurrent(pod: PodFacts, { voters, readers, cluster }: ObjectsPlan): boolean {
-  return pod.revision === (isReaderName(cluster, pod.name) ? readers : voters)?.revision;
+  const template = isReaderName(cluster, pod.name) ? readers : voters;
+  if (template === null) return false;
+  return (
+    pod.revision === template.revision ||
+    (pod.lacksImage !== true && template.isRespelled(pod.revision))
+  );
 }

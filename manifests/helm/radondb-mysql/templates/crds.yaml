@@ -3056,10 +3056,10 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 512
-                          description: "Image whose entry point is mysqld_exporter. Default: prom/mysqld-exporter:v0.18.0."
+                          description: "Image whose entry point is mysqld_exporter. Default in new clusters: docker.io/prom/mysqld-exporter:v0.18.0."
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
-                              message: must be the name of an image, such as prom/mysqld-exporter:v0.18.0
+                              message: must be the name of an image, such as docker.io/prom/mysqld-exporter:v0.18.0
                               reason: FieldValueInvalid
                         collectors:
                           type: array
@@ -4214,6 +4214,11 @@ spec:
                           - whenUnsatisfiable
                           - maxSkew
                         description: A topology spread constraint. The operator sets the label selector.
+                        x-kubernetes-validations:
+                          - rule: "!has(self.minDomains) || self.whenUnsatisfiable == 'DoNotSchedule'"
+                            message: is valid only with DoNotSchedule
+                            reason: FieldValueForbidden
+                            fieldPath: .minDomains
                         properties:
                           topologyKey:
                             type: string
@@ -4235,6 +4240,11 @@ spec:
                             minimum: 1
                             maximum: 7
                             description: Maximum difference in the number of members between two domains.
+                          minDomains:
+                            type: integer
+                            minimum: 1
+                            maximum: 8
+                            description: Number of domains to spread over, even if fewer have nodes now. Requires DoNotSchedule.
                     priorityClassName:
                       type: string
                       maxLength: 253

@@ -93,7 +93,7 @@ function planWorkload(
   return [
     ...service,
     ...update(observation, proxyBudget(model, owner)),
-    ...publish(proxyDeployment(model, owner), deployment),
+    ...publish(observation, proxyDeployment(model, owner), deployment),
   ];
 }
 
@@ -102,9 +102,13 @@ function identityOf({ cluster }: Observation): Pick<ProxyModel, 'name' | 'namesp
   return { name, namespace, uid };
 }
 
-function update({ objects }: Observation, desired: DesiredObject): readonly Action[] {
-  const found = objects.get(objectKey(desired.resource.kind, desired.object.metadata.name));
-  return found?.metadata.deletionTimestamp === undefined ? publish(desired, found) : [];
+function update(observation: Observation, desired: DesiredObject): readonly Action[] {
+  const found = observation.objects.get(
+    objectKey(desired.resource.kind, desired.object.metadata.name),
+  );
+  return found?.metadata.deletionTimestamp === undefined
+    ? publish(observation, desired, found)
+    : [];
 }
 
 function imageOf(deployment: KubeObject | null): string | undefined {

@@ -1,12 +1,8 @@
 /** Adds the mysqld_exporter sidecar of `spec.monitoring.exporter` to the pod of a member. */
 import type { V1Container, V1Volume } from '@kubernetes/client-node';
-import { MEMBER_PORTS } from '@radondb/api';
-import {
-  DEFAULT_EXPORTER_COLLECTORS,
-  DEFAULT_EXPORTER_IMAGE,
-  EXPORTER_PORT,
-  type ExporterSpec,
-} from '@radondb/api/v1';
+import { MEMBER_PORTS, versionedDefaults } from '@radondb/api';
+import { DEFAULT_EXPORTER_COLLECTORS, EXPORTER_PORT, type ExporterSpec } from '@radondb/api/v1';
+import type { ClusterModel } from './model.ts';
 
 export const EXPORTER_CONTAINER = 'mysqld-exporter';
 
@@ -25,7 +21,10 @@ export interface MemberPod {
 }
 
 /** The init container writes the sidecar's option file, and the agent creates its account. */
-export function withExporter<Spec extends MemberPod>(pod: Spec, exporter?: ExporterSpec): Spec {
+export function withExporter<Spec extends MemberPod>(
+  pod: Spec,
+  { exporter, defaultsVersion }: ClusterModel,
+): Spec {
   if (exporter === undefined) return pod;
   const [installer, ...otherInitContainers] = pod.initContainers;
   const [mysql, ...others] = pod.containers;
@@ -50,17 +49,20 @@ export function withExporter<Spec extends MemberPod>(pod: Spec, exporter?: Expor
     containers: [
       { ...mysql, env: [...(mysql.env ?? []), { name: 'RADONDB_EXPORTER', value: 'true' }] },
       ...others,
-      { ...sidecar(exporter), securityContext: mysql.securityContext },
+      { ...sidecar(exporter, defaultsVersion), securityContext: mysql.securityContext },
     ],
     volumes: [...pod.volumes, { name: VOLUME, emptyDir: {} }],
   };
 }
 
 /** It has no probes: a failing probe would remove a healthy database from its Services. */
-function sidecar({ image, collectors, resources }: ExporterSpec): V1Container {
+function sidecar(
+  { image, collectors, resources }: ExporterSpec,
+  defaultsVersion: number,
+): V1Container {
   return {
     name: EXPORTER_CONTAINER,
-    image: image ?? DEFAULT_EXPORTER_IMAGE,
+    image: image ?? versionedDefaults(defaultsVersion).exporterImage,
     args: [
       `--config.my-cnf=${OPTIONS}`,
       `--web.listen-address=:${EXPORTER_PORT}`,

@@ -21,6 +21,8 @@ import type { ClusterModel, DesiredObject } from './model.ts';
 
 /** Digest of an object as it was last written: what a person's edit of our fields is told from, and a change of ours. */
 export const APPLIED_ANNOTATION = 'radondb.com/applied';
+/** kubectl's own copy of the whole object. */
+export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 /** On the MysqlCluster: another value restarts all members, one after the other. On the pods: the value they were started for. */
 export const RESTART_ANNOTATION = OPERATION_ANNOTATIONS.restart;
 /**

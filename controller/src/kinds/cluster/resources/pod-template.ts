@@ -76,7 +76,7 @@ interface Part {
 }
 
 function templateOf(model: ClusterModel, part: Part) {
-  const spec = withPodSettings(withExporter(podSpec(model, part), model.exporter), model.pod);
+  const spec = withPodSettings(withExporter(podSpec(model, part), model), model.pod);
   const mesh = meshMetadata(model);
   const labels = {
     ...model.pod.labels,

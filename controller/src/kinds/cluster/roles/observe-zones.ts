@@ -1,6 +1,6 @@
 /**
  * The zones of the members. Since 1.35, Kubernetes copies the node's label to the pod. Otherwise
- * the node is read, and only for a cluster whose `spec.primary` names zones.
+ * the node is read.
  */
 import { MOST_VOTERS, memberNames, memo, recordOf } from '@radondb/api';
 import type { KubeReader } from '@radondb/kube';
@@ -10,13 +10,16 @@ import type { Observation } from '../observation.ts';
 
 export const ZONE_LABEL = 'topology.kubernetes.io/zone';
 
-/** A node rarely changes its zone, but a missing label or permission may be added at any time. */
-const KEEP_MS = { found: 3_600_000, missing: 30_000 };
+/**
+ * A node rarely changes its zone, but a missing label or permission may be added at any time.
+ * That is urgent only if `spec.primary` names zones.
+ */
+const KEEP_MS = { found: 3_600_000, missing: 600_000, needed: 30_000 };
 const READ_MS = 2_000;
 
 type Reader = Pick<KubeReader, 'list'>;
 
-const known = memo<{ readonly zone: string | undefined; readonly untilMs: number }>();
+const known = memo<{ readonly zone: string | undefined; readonly readAtMs: number }>();
 
 /** @throws the signal's reason */
 export async function observeZones(
@@ -25,7 +28,8 @@ export async function observeZones(
   signal: AbortSignal,
 ): Promise<Pick<Observation, 'zones'>> {
   const selectors = Object.values(recordOf(recordOf(cluster['spec'])['primary']));
-  if (selectors.every((it) => recordOf(it)['zones'] === undefined)) return {};
+  const isNeeded = selectors.some((it) => recordOf(it)['zones'] !== undefined);
+  const retryMs = isNeeded ? KEEP_MS.needed : KEEP_MS.missing;
   const zones = new Map<string, string>();
   for (const member of memberNames(cluster, MOST_VOTERS)) {
     const pod = objects.get(objectKey('Pod', member));
@@ -33,7 +37,7 @@ export async function observeZones(
     const canRead = client !== undefined && typeof nodeName === 'string';
     const zone =
       pod?.metadata.labels?.[ZONE_LABEL] ??
-      (canRead ? await zoneOfNode(client, nodeName, { nowMs, signal }) : undefined);
+      (canRead ? await zoneOfNode(client, nodeName, { nowMs, retryMs, signal }) : undefined);
     if (zone !== undefined) zones.set(member, zone);
   }
   return { zones };
@@ -42,10 +46,15 @@ export async function observeZones(
 async function zoneOfNode(
   client: Reader,
   name: string,
-  { nowMs, signal }: { readonly nowMs: number; readonly signal: AbortSignal },
+  {
+    nowMs,
+    retryMs,
+    signal,
+  }: { readonly nowMs: number; readonly retryMs: number; readonly signal: AbortSignal },
 ): Promise<string | undefined> {
   const last = known.get(name);
-  if (last !== undefined && nowMs < last.untilMs) return last.zone;
+  const keepMs = last?.zone === undefined ? retryMs : KEEP_MS.found;
+  if (last !== undefined && nowMs < last.readAtMs + keepMs) return last.zone;
   const zone = await client
     .list(NODES, { fieldSelector: `metadata.name=${name}` }, { signal, timeoutMs: READ_MS })
     .then(
@@ -54,6 +63,6 @@ async function zoneOfNode(
       () => last?.zone,
     );
   signal.throwIfAborted();
-  known.set(name, { zone, untilMs: nowMs + KEEP_MS[zone === undefined ? 'missing' : 'found'] });
+  known.set(name, { zone, readAtMs: nowMs });
   return zone;
 }

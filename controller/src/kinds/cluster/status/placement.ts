@@ -1,4 +1,4 @@
-/** Reports voters that one node would take down together. Pure. */
+/** Reports voters that one node or one zone would take down together. Pure. */
 import { type Condition, recordOf } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
@@ -8,23 +8,37 @@ import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from './reasons.ts';
 const LEAST_VOTERS = 3;
 
 export function placementConditions(
-  { objects, operator }: Pick<Observation, 'objects' | 'operator'>,
+  { objects, operator, zones }: Pick<Observation, 'objects' | 'operator' | 'zones'>,
   voters: readonly string[],
 ): readonly Pick<Condition, 'type' | 'status' | 'reason' | 'message'>[] {
   if (voters.length < LEAST_VOTERS || operator.isSingleMachine === true) return [];
   const nodeOf = (voter: string): unknown =>
     recordOf(objects.get(objectKey('Pod', voter))?.['spec'])['nodeName'];
-  for (const node of new Set(voters.map(nodeOf))) {
-    const together = voters.filter((voter) => nodeOf(voter) === node);
-    if (typeof node !== 'string' || together.length * 2 < voters.length) continue;
-    return [
-      {
-        type: CONTROLLER_CONDITIONS.sharedNode,
-        status: 'True',
-        reason: CONTROLLER_REASONS.majorityOnOneNode,
-        message: `${together.join(', ')} run on the node ${node}, so losing it would stop writes. Move a member to another node.`,
-      },
-    ];
+  return [
+    ...crowded(voters, nodeOf).map(({ place, names }) => ({
+      type: CONTROLLER_CONDITIONS.sharedNode,
+      status: 'True' as const,
+      reason: CONTROLLER_REASONS.majorityOnOneNode,
+      message: `${names} run on the node ${place}, so losing it would stop writes. Move a member to another node.`,
+    })),
+    ...crowded(voters, (voter) => zones?.get(voter)).map(({ place, names }) => ({
+      type: CONTROLLER_CONDITIONS.sharedZone,
+      status: 'True' as const,
+      reason: CONTROLLER_REASONS.majorityInOneZone,
+      message: `${names} run in the zone ${place}, so losing it would stop writes. Spread the members over three zones.`,
+    })),
+  ];
+}
+
+/** The first place that has at least half of the voters, if there is one. */
+function crowded(
+  voters: readonly string[],
+  placeOf: (voter: string) => unknown,
+): readonly { readonly place: string; readonly names: string }[] {
+  for (const place of new Set(voters.map(placeOf))) {
+    const together = voters.filter((voter) => placeOf(voter) === place);
+    if (typeof place === 'string' && together.length * 2 >= voters.length)
+      return [{ place, names: together.join(', ') }];
   }
   return [];
 }

@@ -10,6 +10,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   paused: 'Paused',
   /** Present only while the loss of one node would stop writes. */
   sharedNode: 'SharedNode',
+  /** Present only while the loss of one zone would stop writes. */
+  sharedZone: 'SharedZone',
   /** Present only while the memory limit has no room for the agent's workers. */
   memoryLow: 'MemoryLow',
   /** A change waits for the maintenance window. */
@@ -45,6 +47,8 @@ export const CONTROLLER_REASONS = Object.freeze({
   hibernated: 'Hibernated',
   /** SharedNode: the voters on the other nodes are no majority. */
   majorityOnOneNode: 'MajorityOnOneNode',
+  /** SharedZone: the voters in the other zones are no majority. */
+  majorityInOneZone: 'MajorityInOneZone',
   /** MemoryLow: mysqld, the agent and its workers together can exceed the limit. */
   noRoomForWorkers: 'NoRoomForWorkers',
   /** Initialized, Ready, Reconciling: spec.initSql has not finished. */

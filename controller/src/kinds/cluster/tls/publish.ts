@@ -1,4 +1,5 @@
 /** What follows from the certificates for applications, for kubelets and for cert-manager. Pure. */
+
 import { isIP } from 'node:net';
 import {
   anyServiceName,
@@ -16,9 +17,10 @@ import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
 import { type ClusterNames, proxyNames, serviceNames } from '../../../certificates/names.ts';
 import type { Action } from '../actions.ts';
+import { isApplied } from '../admitted.ts';
 import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
-import { APPLIED_ANNOTATION, objectOf } from '../resources/metadata.ts';
+import { objectOf } from '../resources/metadata.ts';
 import type { DesiredObject } from '../resources/model.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
 import { storedStatus } from '../status/part.ts';
@@ -58,20 +60,21 @@ export function planPublication(
     ];
   });
   return [
-    ...publish(configMap, objects.get(objectKey('ConfigMap', name))),
+    ...publish(observation, configMap, objects.get(objectKey('ConfigMap', name))),
     ...completeCredentials(observation, owner, bundle),
     ...(certManager
-      ? publish(certificate(owner, names, certManager), serverSource?.certificate)
+      ? publish(observation, certificate(owner, names, certManager), serverSource?.certificate)
       : []),
     ...refreshes,
   ];
 }
 
-export function publish(desired: DesiredObject, found: KubeObject | null | undefined): Action[] {
-  const applied = desired.object.metadata.annotations?.[APPLIED_ANNOTATION];
-  const isSame =
-    found?.metadata.annotations?.[APPLIED_ANNOTATION] === applied && covers(found, desired.object);
-  return isSame ? [] : [{ do: 'publish', desired }];
+export function publish(
+  observation: Observation,
+  desired: DesiredObject,
+  found: KubeObject | null | undefined,
+): Action[] {
+  return isApplied(observation, desired.object, found) ? [] : [{ do: 'publish', desired }];
 }
 
 /** These keys are not part of the pods' revision. */

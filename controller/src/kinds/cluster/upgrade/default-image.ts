@@ -1,7 +1,9 @@
-import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
+import { DEFAULT_MYSQL_IMAGES, isSameImage, MOST_VOTERS, memberNames } from '@radondb/api';
 import type { Observation } from '../observation.ts';
 import type { OperatorSettings } from '../resources/model-of.ts';
-import { templateImage } from './facts.ts';
+import { podImage, templateImage } from './facts.ts';
+
+const STOCK = /^(?:docker\.io\/library\/)?mysql:(8\.4|9\.7)(?:\.\d+)?$/;
 
 /**
  * The images for a cluster whose spec names none. Each release may name a newer patch version as
@@ -11,8 +13,14 @@ export function mysqlImagesFor(
   seen: Pick<Observation, 'cluster' | 'objects'>,
   configured: OperatorSettings['mysqlImages'],
 ): OperatorSettings['mysqlImages'] {
-  const [image, series] = /^mysql:(8\.4|9\.7)(?:\.\d+)?$/.exec(templateImage(seen) ?? '') ?? [];
+  // There is no template while the StatefulSet is being recreated.
+  const running =
+    templateImage(seen) ??
+    memberNames(seen.cluster, MOST_VOTERS)
+      .map((it) => podImage(seen, it))
+      .find(Boolean);
+  const [image, series] = STOCK.exec(running ?? '') ?? [];
   if (image === undefined || (series !== '8.4' && series !== '9.7')) return configured;
-  const isDefault = configured[series] === DEFAULT_MYSQL_IMAGES[series];
+  const isDefault = isSameImage(DEFAULT_MYSQL_IMAGES[series], configured[series]);
   return isDefault ? { ...configured, [series]: image } : configured;
 }

@@ -18,7 +18,7 @@ import { storedStatus } from '../status/part.ts';
 type Objects = Pick<Observation, 'objects' | 'cluster'>;
 
 /** Reasons of a waiting container that do not pass by themselves. */
-const CANNOT_START = /^(ErrImage|ImagePull|InvalidImageName|CrashLoop|(Create|Run)Container)/;
+const CANNOT_START = /^((Err)?Image|InvalidImageName|CrashLoop|(Create|Run)Container)/;
 
 /** An older agent tells its series only while its mysqld runs. */
 export function seriesOfMember(report: MemberReport | null | undefined): string | undefined {
