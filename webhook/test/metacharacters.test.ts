@@ -31,6 +31,7 @@ const NASTY = [
  */
 const DATA: readonly string[] = [
   'MysqlCluster.routing.service.annotations.*',
+  'MysqlCluster.routing.proxy.annotations.*',
   'MysqlCluster.pod.annotations.*',
   'MysqlCluster.pod.serviceAccountAnnotations.*',
   'MysqlCluster.storage.annotations.*',
