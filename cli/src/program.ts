@@ -37,41 +37,51 @@ import { complete } from './completion/complete.ts';
 import type { Context } from './context.ts';
 import { EXIT, EXIT_CODES_HELP, ExitError, exitCodeOf } from './exit-codes.ts';
 
-/** On any Kubernetes cluster, that of `npm start` among them. */
-const COMMANDS = [
-  statusCommand,
-  credentialsCommand,
-  mysqlCommand,
-  importCommand,
-  dumpCommand,
-  migrateCommand,
-  backupCommand,
-  logsCommand,
-  topCommand,
-  switchoverCommand,
-  restartCommand,
-  upgradeCommand,
-  maintenanceCommand,
-  verifyCommand,
-  rebuildCommand,
-  restoreCommand,
-  undoCommand,
-  recoverCommand,
-  forceApplyCommand,
-  rotateCaCommand,
-  scaleCommand,
-  siteCommand,
-  fenceCommand,
-  unfenceCommand,
-  pauseCommand,
-  resumeCommand,
-  explainCommand,
-  dashboardCommand,
-  doctorCommand,
-  reportCommand,
-  convertCommand,
-  completionCommand,
-];
+const LOCAL = 'Local clusters:';
+const OTHER = 'Other:';
+
+/** The commands under their headings, in the order of the help. The plugin has no local commands. */
+const GROUPS: Readonly<Record<string, readonly ((context: Context) => Command)[]>> = {
+  [LOCAL]: [upCommand, downCommand],
+  'Inspect:': [
+    statusCommand,
+    explainCommand,
+    logsCommand,
+    topCommand,
+    dashboardCommand,
+    verifyCommand,
+    doctorCommand,
+    reportCommand,
+  ],
+  'Connect and move data:': [
+    credentialsCommand,
+    mysqlCommand,
+    importCommand,
+    dumpCommand,
+    migrateCommand,
+    convertCommand,
+  ],
+  'Operate:': [
+    switchoverCommand,
+    restartCommand,
+    scaleCommand,
+    upgradeCommand,
+    maintenanceCommand,
+    rotateCaCommand,
+    fenceCommand,
+    unfenceCommand,
+    pauseCommand,
+    resumeCommand,
+  ],
+  'Back up and restore:': [backupCommand, restoreCommand, undoCommand],
+  'Repair and disaster recovery (can discard data):': [
+    rebuildCommand,
+    forceApplyCommand,
+    recoverCommand,
+    siteCommand,
+  ],
+  [OTHER]: [completionCommand],
+};
 
 export function createProgram(context: Context): Command {
   const { terminal } = context;
@@ -82,9 +92,11 @@ export function createProgram(context: Context): Command {
     .version(manifest.version, '-V, --version', 'print the version')
     .showHelpAfterError(`(run ${name} --help for usage)`)
     .addHelpText('after', EXIT_CODES_HELP);
-  const own = isPlugin ? COMMANDS : [upCommand, ...COMMANDS, downCommand];
-  for (const create of own) {
-    const command = create(context);
+  program.commandsGroup(OTHER).helpCommand('help [command]', 'Show the help of a command');
+  const commands = Object.entries(GROUPS)
+    .filter(([heading]) => !isPlugin || heading !== LOCAL)
+    .flatMap(([heading, group]) => group.map((create) => create(context).helpGroup(heading)));
+  for (const command of commands) {
     if (!isPlugin && command.name() !== 'convert' && command.name() !== 'completion')
       command.option(
         '--data <folder>',

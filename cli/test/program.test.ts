@@ -16,6 +16,15 @@ test('help names every command and every exit code, and is no error', async () =
   assert.match(out, /3 +another process holds the data folder/);
 });
 
+test('help puts every command under a heading', async () => {
+  for (const isPlugin of [false, true]) {
+    const { out } = await runCli(['--help'], {}, { isPlugin });
+    assert.doesNotMatch(out, /^Commands:/m);
+    assert.match(out, /^Back up and restore:\n {2}backup /m);
+    assert.equal(out.includes('Local clusters:'), !isPlugin);
+  }
+});
+
 test('it tells its version', async () => {
   const { code, out } = await runCli(['--version']);
   assert.equal(code, 0);
