@@ -3,6 +3,8 @@ import { it } from 'node:test';
 import { formatTimeUs, parseTimeUs } from '@radondb/api';
 import fc from 'fast-check';
 import { parseGtid, parseTime } from '../src/restore/options.ts';
+import { fakeApi } from './fake-api.ts';
+import { runCli } from './run-cli.ts';
 
 it('reads a time as MySQL, date and RFC 3339 write it', () => {
   for (const text of [
@@ -31,3 +33,33 @@ it('reads back every commit time to the microsecond', () => {
   const roundTrip = (unixUs) => parseTimeUs(parseTime(formatTimeUs(unixUs))) === unixUs;
   fc.assert(fc.property(fc.integer({ min: 0, max: 2 ** 52 }), roundTrip), { seed: 1 });
 });
+
+for (const flag of ['--delete-undo-copy', '--confirm'])
+  it(`${flag} makes a restore final, and cannot be combined with --undo`, async (t) => {
+    const conditions = [
+      { type: 'Reconciling', status: 'False' },
+      { type: 'Ready', status: 'True', message: 'done' },
+    ];
+    const restore = {
+      apiVersion: 'radondb.com/v1',
+      kind: 'Restore',
+      metadata: { name: 'r', uid: 'u', generation: 1, resourceVersion: '1' },
+      spec: { clusterRef: { name: 'demo' } },
+      status: { observedGeneration: 1, conditions },
+    };
+    const patches = [];
+    const kubeconfig = await fakeApi(t, ({ method, url, body }) => {
+      if (method === 'PATCH') patches.push(JSON.parse(body));
+      return [
+        200,
+        url.pathname.endsWith('/restores')
+          ? { metadata: { resourceVersion: '1' }, items: [restore] }
+          : restore,
+      ];
+    });
+    const args = ['restore', 'demo', flag, '--yes', '--kubeconfig', kubeconfig];
+    assert.equal((await runCli([...args, '--undo'])).code, 2);
+    const { code, err } = await runCli(args);
+    assert.equal(code, 0, err);
+    assert.deepEqual(patches, [{ spec: { outcome: 'Confirm' } }]);
+  });

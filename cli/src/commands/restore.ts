@@ -31,10 +31,10 @@ interface FindOptions extends KubeOptions {
   readonly output?: string;
 }
 
-const MODES = ['into', 'table', 'database', 'inPlace', 'undo', 'confirm'];
+const OUTCOMES = ['undo', 'deleteUndoCopy', 'confirm'];
+const MODES = ['into', 'table', 'database', 'inPlace', ...OUTCOMES];
 const NO_NEW_CLUSTER = ['table', 'database', 'inPlace'];
 const TARGETS = ['toTime', 'beforeGtid', 'afterGtid', 'toEnd'];
-const OUTCOMES = ['undo', 'confirm'];
 
 export function restoreCommand(context: Context): Command {
   const noBackup = new Option('--no-backup', 'create the new cluster without spec.backup');
@@ -52,7 +52,12 @@ export function restoreCommand(context: Context): Command {
     new Option('--overwrite', 'replace the tables and other objects that exist'),
     oneOf(MODES, '--in-place', "replace the cluster's data, and keep a copy for --undo"),
     oneOf(MODES, '--undo', 'return to the data from before an in-place restore, or cancel it'),
-    oneOf(MODES, '--confirm', 'delete the data from before an in-place restore'),
+    oneOf(
+      MODES,
+      '--delete-undo-copy',
+      'keep an in-place restore, and delete the data from before it',
+    ),
+    oneOf(MODES, '--confirm', 'the earlier name of --delete-undo-copy'),
     ...[
       new Option('--dry-run', 'only print the backup, segments and bytes that would be used'),
       oneOf(TARGETS, '--to-time <time>', 'stop at this time, which needs a time zone').argParser(
@@ -83,7 +88,7 @@ export function restoreCommand(context: Context): Command {
   return withKubeOptions(command).action(async (name: string, given: Options) => {
     if (![...MODES, 'dryRun'].some((mode) => mode in given))
       throw new UsageError(
-        'Specify --into NEW, --table DB.TABLE, --database DB, --in-place, --dry-run, --undo or --confirm',
+        'Specify --into NEW, --table DB.TABLE, --database DB, --in-place, --dry-run, --undo or --delete-undo-copy',
       );
     const { toTime: time, beforeGtid, afterGtid, toEnd } = given;
     const to = {

@@ -1,4 +1,4 @@
-/** `restore --in-place`, `--undo` and `--confirm`: creates a Restore, and sets its outcome. */
+/** `restore --in-place`, `--undo` and `--delete-undo-copy`: creates a Restore, and sets its outcome. */
 
 import { API_VERSION, type MysqlCluster } from '@radondb/api';
 import { isFinished } from '@radondb/api/status';
@@ -30,7 +30,7 @@ export async function restoreInPlace(
   const next = (option: string): string => `${command} restore ${cluster} ${option}${place}`;
   return [
     await untilSettled(call, name),
-    `Keep the restored data:       ${next('--confirm')}`,
+    `Keep the restored data:       ${next('--delete-undo-copy')}`,
     `Return to the previous data:  ${next('--undo')}`,
   ].join('\n');
 }

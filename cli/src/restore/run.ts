@@ -16,6 +16,8 @@ export interface RestoreOptions extends SourceOptions {
   readonly into?: string;
   readonly inPlace?: boolean;
   readonly undo?: boolean;
+  readonly deleteUndoCopy?: boolean;
+  /** The earlier name of `deleteUndoCopy`. */
   readonly confirm?: boolean;
   readonly dryRun?: boolean;
   readonly to: RestoreTo;
@@ -29,7 +31,7 @@ export interface RestoreOptions extends SourceOptions {
 export async function restore(call: Call, name: string, options: RestoreOptions): Promise<string> {
   const { access } = call;
   const { into, replicas, supersedes, ignoreConflicts, yes } = options;
-  if (options.undo === true || options.confirm === true) {
+  if (options.undo === true || options.deleteUndoCopy === true || options.confirm === true) {
     const pending = await pendingRestore(access, name);
     const question =
       options.undo === true

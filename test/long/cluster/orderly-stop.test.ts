@@ -153,7 +153,7 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
 
   it('by an in-place restore finishes the archive of the old timeline', async (t) => {
     await assertArchivedBy(t, () => demo.ok('restore', 'demo', '--in-place', '--yes'));
-    await demo.ok('restore', 'demo', '--confirm', '--yes');
+    await demo.ok('restore', 'demo', '--delete-undo-copy', '--yes');
     await demo.whole();
   });
 
