@@ -1,19 +1,7 @@
-# Sourced by the commands in this folder, which set $entry and $root. It replaces the shell with
+# Sourced by the commands here and in cli/bin, which set $entry and $root. It replaces the shell with
 # Node 24, so signals and exit codes pass through, whichever Node version the host has.
 
-# npm puts the Node of this package in the first place, or in the second if it hoists it.
-for node in "$root/node_modules/.bin/node" "$root/../.bin/node" node; do
-  case $("$node" --version 2>/dev/null) in
-    v2[4-9].* | v[3-9][0-9].*) break ;;
-    *) node= ;;
-  esac
-done
-if [ -z "$node" ]; then
-  echo "error: ${0##*/} needs Node 24, and found it neither in $root/node_modules nor on PATH." >&2
-  echo "On Linux (x64 or arm64, glibc), reinstall without --omit=optional; in a checkout, run npm ci." >&2
-  echo "On any other system, install Node 24 or newer." >&2
-  exit 1
-fi
+. "$root/bin/find-node.sh"
 
 # Printed hints use it when the command is not on PATH.
 export RADONDB_STARTED_AS="$0"

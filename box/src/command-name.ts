@@ -5,9 +5,9 @@ import { basename, delimiter, dirname, resolve } from 'node:path';
  * never `npm exec radondb`, which would ask the registry for a package that is not ours.
  */
 export function commandName(env: NodeJS.ProcessEnv = process.env): string {
-  // Set by bin/launch.sh. The workspace's own command, which `npm start` runs, does not set it.
+  // Set by bin/launch.sh.
   const startedAs = env['RADONDB_STARTED_AS'];
-  const isByNpm = /^["']?radondb\b/.test(env['npm_lifecycle_script'] ?? '');
+  const isByNpm = /^["']?(bin\/)?radondb\b/.test(env['npm_lifecycle_script'] ?? '');
   if (isByNpm && !import.meta.url.includes('/node_modules/')) return 'npm exec radondb --';
   if (startedAs === undefined) return 'radondb';
   // npm adds folders to PATH that the user's shell does not have.
