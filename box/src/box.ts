@@ -1,14 +1,11 @@
 import type { Manifest, MysqlCluster, SwitchoverRequest } from '@radondb/api';
-import { ApiError, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
-import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
-import { messageOf } from '@radondb/runtime';
+import type { KubeClient } from '@radondb/kube';
 import { readText } from '@radondb/runtime/files';
 import type { Logger } from 'pino';
-import { keepAppliedSpec } from './cluster/applied.ts';
+import { applyFile } from './cluster/apply-file.ts';
 import { checkApplied } from './cluster/check-applied.ts';
 import { requireKeptPorts } from './cluster/cluster-ports.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
-import { withLocalBackups } from './cluster/local-backups.ts';
 import type { LocalCluster } from './cluster/local-cluster.ts';
 import { LocalClusters } from './cluster/local-clusters.ts';
 import { type BoxInfo, type ControlServer, serveControl } from './control/server.ts';
@@ -20,7 +17,7 @@ import type { BoxLayout } from './data-folder/layout.ts';
 import { type Lock, takeLock } from './data-folder/lock.ts';
 import { openDataFolder } from './data-folder/open.ts';
 import { requireSpace } from './data-folder/space.ts';
-import { MachineError, NotFoundError, SpecRefusedError } from './errors.ts';
+import { MachineError, NotFoundError } from './errors.ts';
 import { writeFileAtomic } from './files/write-file-atomic.ts';
 import { createBoxLog } from './log.ts';
 import { startMachine } from './machine.ts';
@@ -32,18 +29,9 @@ import { tokensOfKube, tokensOfOwnApi } from './pods/service-account.ts';
 import { requireMemberPorts } from './ports/member-ports.ts';
 import { endOrphans } from './processes/orphans.ts';
 import { preparePrograms } from './programs.ts';
-import { pairLocalSites } from './sites/pair-local.ts';
 import { findTools, type ToolProgress, type Tools } from './tools.ts';
 
 const STOP_WITHIN_MS = { replica: 15_000, primary: 50_000 };
-/** Fields that stand in the file of `radondb up` are its. */
-const FIELD_MANAGER = 'radondb-up';
-const APPLY_WITHIN_MS = 30_000;
-const RESOURCES = {
-  MysqlCluster: MYSQL_CLUSTERS,
-  MysqlDatabase: MYSQL_DATABASES,
-  MysqlUser: MYSQL_USERS,
-};
 
 export interface BoxOptions {
   readonly dataFolder: string;
@@ -171,14 +159,8 @@ class RunningBox implements Box {
     const { client, close } = clientOf(api);
     this.#closeClient = close;
     this.#page = await serveKeptPage(layout, () => this.views());
-    await pairLocalSites(client, clusters, signal);
-    for (const cluster of clusters) {
-      const stored = await this.#stored(client, cluster);
-      if (stored !== null && !applied.changed.includes(cluster)) continue;
-      await this.#apply(client, withLocalBackups(cluster, stored, env));
-      await keepAppliedSpec(layout, cluster);
-    }
-    for (const object of this.#options.accountObjects ?? []) await this.#apply(client, object);
+    const { accountObjects = [] } = this.#options;
+    await applyFile({ layout, client, env, signal }, { clusters, accountObjects }, applied);
     const issueToken = kube ? tokensOfKube(api, this.#ended.signal) : tokensOfOwnApi(layout.api);
     await this.#run(client, { api, issueToken, addresses, tools, programs });
     this.#phase = 'running';
@@ -224,43 +206,6 @@ class RunningBox implements Box {
       onChange: () => this.#changed(),
     });
     this.#clusters.start();
-  }
-
-  /** It may have been deleted while nobody looked. */
-  async #stored(client: KubeClient, { metadata }: MysqlCluster): Promise<MysqlCluster | null> {
-    const { signal } = this.#options;
-    try {
-      const name = { namespace: 'default', ...metadata };
-      return (await client.get(MYSQL_CLUSTERS, name, { signal })) as unknown as MysqlCluster;
-    } catch (error) {
-      if (isNotFound(error)) return null;
-      throw error;
-    }
-  }
-
-  /** @throws SpecRefusedError in the words of the API */
-  async #apply(
-    client: KubeClient,
-    declared: MysqlCluster | Manifest['accountObjects'][number],
-  ): Promise<void> {
-    const { kind, metadata } = declared;
-    const object = {
-      ...declared,
-      metadata: { namespace: 'default', ...metadata },
-    } as unknown as ObjectToWrite;
-    try {
-      await client.apply(RESOURCES[kind], object, {
-        ...{ fieldManager: FIELD_MANAGER, force: true, timeoutMs: APPLY_WITHIN_MS },
-        signal: this.#options.signal,
-      });
-    } catch (error) {
-      if (!(error instanceof ApiError) || error.code >= 500) throw error;
-      const message =
-        kind === 'MysqlCluster'
-          ? `${metadata.name}: ${messageOf(error)}. Nothing was changed.`
-          : `Cannot apply ${kind}/${metadata.name}: ${messageOf(error)}`;
-      throw new SpecRefusedError(message, { cause: error });
-    }
   }
 
   #changed(): void {

@@ -40,7 +40,9 @@ export async function checkApplied(
     const { name } = cluster.metadata;
     const state = await readLocalState(clusterLayout(layout, name).stateFile);
     const before = await readAppliedSpec(layout, name);
-    const isNew = before === null || !isDeepStrictEqual(before.spec, cluster.spec);
+    const isNew =
+      before === null ||
+      !isDeepStrictEqual([before.metadata, before.spec], [cluster.metadata, cluster.spec]);
     const { replicas, readers } = applyDefaults(cluster).spec;
     const asked = replicas + readers.replicas;
     if (isNew || state === null) newMembers += Math.max(0, asked - (state?.members.length ?? 0));

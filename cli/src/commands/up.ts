@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { connectBox } from '@radondb/box';
 import { messageOf } from '@radondb/runtime';
 import { Command, Option } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
@@ -11,7 +12,7 @@ import { runForeground } from '../up/foreground.ts';
 import { liveReporter, plainReporter } from '../up/reporter.ts';
 
 interface Options extends DataOption {
-  readonly file: string;
+  readonly file?: string;
   readonly detach?: boolean;
   readonly kube?: boolean;
   readonly timeout: number;
@@ -21,13 +22,16 @@ interface Options extends DataOption {
 
 export function upCommand(context: Context): Command {
   return new Command('up')
-    .description('Start or resume clusters on this machine')
-    .option('-f, --file <file>', 'YAML file with clusters, databases and users', SAMPLE)
+    .description('Start or resume clusters on this machine, or apply a file to the running ones')
+    .option(
+      '-f, --file <file>',
+      'YAML file with clusters, databases and users (default: the cluster demo)',
+    )
     .option('-d, --detach', 'run in the background and return when every cluster is Ready')
     .addOption(
       durationOption(
         '--timeout <duration>',
-        'report the cause if a cluster is not Ready by then (with --detach: exit 1)',
+        'report the cause if a cluster is not Ready by then (with --detach, or if already running: exit 1)',
         300_000,
       ),
     )
@@ -41,9 +45,17 @@ export function upCommand(context: Context): Command {
 }
 
 async function up(context: Context, options: Options): Promise<number> {
-  const { clusters, accountObjects, warnings } = await clustersToStart(options.file, context.env);
+  const declared = await clustersToStart(options.file ?? SAMPLE, context.env);
+  const { clusters, accountObjects, warnings } = declared;
   for (const warning of warnings) context.terminal.err(`warning: ${warning}\n`);
   const layout = layoutOf(context, options);
+  // Without -f, the sample must not replace the spec of a running cluster.
+  const box = options.file === undefined ? null : await connectBox(layout);
+  if ((await box?.info())?.phase === 'running') {
+    const { applyAndWait } = await import('../up/apply.ts');
+    await applyAndWait(context, declared, options);
+    return EXIT.ok;
+  }
   const { timeout: timeoutMs } = options;
   const footer =
     options.detach === true
@@ -65,7 +77,7 @@ async function up(context: Context, options: Options): Promise<number> {
       reporter,
     });
   }
-  const file = resolve(options.file);
+  const file = resolve(options.file ?? SAMPLE);
   const timeout = `${timeoutMs}ms`;
   const args = ['up', '--daemon', '--file', file, '--data', layout.root, '--timeout', timeout];
   if (options.kube === true) args.push('--kube');
@@ -81,7 +93,7 @@ async function up(context: Context, options: Options): Promise<number> {
 /** The process that stays. What goes wrong is told to the command that waits, and stands in the log. */
 async function asDaemon(context: Context, options: Options): Promise<number> {
   try {
-    const { clusters, accountObjects } = await clustersToStart(options.file, context.env);
+    const { clusters, accountObjects } = await clustersToStart(options.file ?? SAMPLE, context.env);
     return await runForeground(context, {
       layout: layoutOf(context, options),
       clusters,

@@ -61,9 +61,10 @@ test('no password stands on a command line', async () => {
   for (const words of processes()) assert.ok(!words.includes(password));
 });
 
-test('a second up is refused and says who holds the folder', async () => {
+test('a second up without a file is refused and says who holds the folder', async () => {
   for (const detach of [[], ['--detach']]) {
-    const { code, err } = await demo.run('up', ...detach);
+    // A profile would add --file to `run`.
+    const { code, err } = await demo.inProcess('up', ...detach);
     assert.equal(code, 3);
     assert.match(err, /is held by process \d+ since .*radondb down/);
   }

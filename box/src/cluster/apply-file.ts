@@ -1,0 +1,106 @@
+/** Writes the objects of the file of `radondb up` to the API of a data folder. */
+import type { Manifest, MysqlCluster } from '@radondb/api';
+import { ApiError, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
+import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
+import { takeApiKind } from '../data-folder/api-kind.ts';
+import type { BoxLayout } from '../data-folder/layout.ts';
+import { requireSpace } from '../data-folder/space.ts';
+import { SpecRefusedError } from '../errors.ts';
+import { pairLocalSites } from '../sites/pair-local.ts';
+import { keepAppliedSpec } from './applied.ts';
+import { type Applied, checkApplied } from './check-applied.ts';
+import { withLocalBackups } from './local-backups.ts';
+
+/** Fields that stand in the file of `radondb up` are its. */
+const FIELD_MANAGER = 'radondb-up';
+const APPLY_WITHIN_MS = 30_000;
+export const RESOURCES = {
+  MysqlCluster: MYSQL_CLUSTERS,
+  MysqlDatabase: MYSQL_DATABASES,
+  MysqlUser: MYSQL_USERS,
+};
+
+type Objects = Pick<Manifest, 'clusters' | 'accountObjects'>;
+export type Declared = MysqlCluster | Manifest['accountObjects'][number];
+
+interface Target {
+  readonly layout: BoxLayout;
+  readonly client: KubeClient;
+  readonly env: NodeJS.ProcessEnv;
+  readonly signal: AbortSignal;
+}
+
+/** `applyFile` with the checks of a start, for a folder that another process runs. */
+export async function applyToRunning(
+  target: Target,
+  objects: Objects,
+  requiresKube: boolean,
+): Promise<readonly Declared[]> {
+  if (requiresKube) await takeApiKind(target.layout, 'kube');
+  const applied = await checkApplied(target.layout, objects.clusters);
+  await requireSpace(target.layout.root, applied.newMembers);
+  return await applyFile(target, objects, applied);
+}
+
+/**
+ * @returns the objects that were written, which omit the unchanged clusters
+ * @throws SpecRefusedError in the words of the API
+ */
+export async function applyFile(
+  target: Target,
+  { clusters, accountObjects }: Objects,
+  { changed }: Applied,
+): Promise<readonly Declared[]> {
+  const written: Declared[] = [];
+  await pairLocalSites(target.client, clusters, target.signal);
+  for (const cluster of clusters) {
+    const stored = await storedCluster(target, cluster);
+    if (stored !== null && !changed.includes(cluster)) continue;
+    await apply(target, withLocalBackups(cluster, stored, target.env), written.length === 0);
+    await keepAppliedSpec(target.layout, cluster);
+    written.push(cluster);
+  }
+  for (const object of accountObjects) await apply(target, object, false);
+  return [...written, ...accountObjects];
+}
+
+/** The cluster may have been deleted since the file was last applied. */
+async function storedCluster(
+  { client, signal }: Target,
+  { metadata }: MysqlCluster,
+): Promise<MysqlCluster | null> {
+  try {
+    const name = { namespace: 'default', ...metadata };
+    return (await client.get(MYSQL_CLUSTERS, name, { signal })) as unknown as MysqlCluster;
+  } catch (error) {
+    if (isNotFound(error)) return null;
+    throw error;
+  }
+}
+
+async function apply(
+  { client, signal }: Target,
+  declared: Declared,
+  isFirst: boolean,
+): Promise<void> {
+  const { kind, metadata } = declared;
+  const object = {
+    ...declared,
+    metadata: { namespace: 'default', ...metadata },
+  } as unknown as ObjectToWrite;
+  try {
+    await client.apply(RESOURCES[kind], object, {
+      fieldManager: FIELD_MANAGER,
+      force: true,
+      timeoutMs: APPLY_WITHIN_MS,
+      signal,
+    });
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code >= 500) throw error;
+    const message = isFirst
+      ? `${metadata.name}: ${messageOf(error)}. Nothing was changed.`
+      : `Cannot apply ${kind}/${metadata.name}: ${messageOf(error)}`;
+    throw new SpecRefusedError(message, { cause: error });
+  }
+}

@@ -1,0 +1,73 @@
+/** `up -f` on a running data folder: applies the file, and waits until it has taken effect. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { applyToRunning, type Declared, RESOURCES } from '@radondb/box/apply';
+import { type Context, type DataOption, layoutOf } from '../context.ts';
+import { NotDoneError } from '../exit-codes.ts';
+import { conditionOf } from '../kube/await-spec.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { withAccess } from '../kube/with-access.ts';
+import type { ClusterFile } from '../manifest-file.ts';
+import type { Terminal } from '../terminal.ts';
+import { progressOf } from './apply-progress.ts';
+
+const LOOK_EVERY_MS = 500;
+const REQUEST_TIMEOUT_MS = 30_000;
+
+interface Options extends DataOption {
+  readonly kube?: boolean;
+  readonly timeout: number;
+}
+
+export async function applyAndWait(
+  context: Context,
+  file: ClusterFile,
+  options: Options,
+): Promise<void> {
+  const { terminal, env } = context;
+  const layout = layoutOf(context, options);
+  await withAccess(context, { ...options, requestTimeout: REQUEST_TIMEOUT_MS }, async (access) => {
+    const target = { layout, env, client: access.client, signal: access.call.signal };
+    const written = await applyToRunning(target, file, options.kube === true);
+    for (const object of [...file.clusters, ...file.accountObjects]) {
+      const result = written.includes(object) ? 'applied' : 'unchanged in the file';
+      terminal.out(`${nameOf(object)}: ${result}\n`);
+    }
+    const deadline = performance.now() + options.timeout;
+    const active = new Set<string>();
+    for (const cluster of file.clusters) {
+      const live = await settled(access, terminal, cluster, deadline);
+      const is = (type: string): boolean => conditionOf(live, type)?.status === 'True';
+      if (is('Available') && !is('Paused') && !is('ReadOnly')) active.add(cluster.metadata.name);
+    }
+    // The accounts of a standby, for example, stay pending until it is promoted.
+    for (const object of file.accountObjects)
+      if (active.has(object.spec.clusterRef.name))
+        await settled(access, terminal, object, deadline);
+  });
+}
+
+async function settled(
+  { client, call }: KubeAccess,
+  terminal: Terminal,
+  object: Declared,
+  deadline: number,
+): Promise<Declared> {
+  const name = { namespace: 'default', ...object.metadata };
+  let printed = '';
+  for (;;) {
+    const live = (await client.get(RESOURCES[object.kind], name, call)) as unknown as Declared;
+    const { isSettled, text } = progressOf(live);
+    if (text !== printed) terminal.out(`${nameOf(object)}: ${text}\n`);
+    printed = text;
+    if (isSettled) return live;
+    if (performance.now() > deadline)
+      throw new NotDoneError(
+        `The file was applied, but the wait for ${nameOf(object)} timed out: ${text}`,
+      );
+    await sleep(LOOK_EVERY_MS);
+  }
+}
+
+function nameOf({ kind, metadata }: Declared): string {
+  return `${kind}/${metadata.name}`;
+}
