@@ -163,16 +163,37 @@ describe('a schema with a keyword that has no translation', () => {
 describe('the API reference', () => {
   const text = renderApiReference(KINDS);
 
-  it('has every field of every kind', () => {
+  const sections = new Map(
+    [...text.matchAll(/^### (.+)\n((?:(?!#).*\n)*)/gm)].map(([, heading, body]) => [
+      heading.toLowerCase().replace(/\W/g, ''),
+      body,
+    ]),
+  );
+
+  /** Follows the links from a section to a field, as a reader does. */
+  function leadsTo(anchor, steps, length = 1) {
+    const name = steps.slice(0, length).join('.').replace(/\[\]$/, '');
+    const type = sections.get(anchor)?.split(`\n| \`${name}\` | `)[1]?.split(' | ')[0];
+    if (type === undefined) return false;
+    if (length === steps.length || type.includes('Kubernetes ')) return true;
+    const link = /\(#(\w+)\)/.exec(type)?.[1];
+    return link ? leadsTo(link, steps.slice(length)) : leadsTo(anchor, steps, length + 1);
+  }
+
+  it('leads to every field of every kind', () => {
     for (const { kind, fields } of definitions) {
       for (const { path } of fields) {
-        const name = path.split('.').at(-1)?.replace('[]', '') ?? '';
-        const parent = path.split('.').slice(0, -1).join('.');
-        if (!/^(spec|status)\./.test(path) || name.endsWith('{}') || path.endsWith('[]')) continue;
-        const section = text.split(`### ${kind.kind}.${parent}\n`)[1]?.split('\n### ')[0] ?? '';
-        assert.ok(section.includes(`| \`${name}\` |`), `${kind.kind}.${path}`);
+        if (!/^(spec|status)\./.test(path) || path.endsWith('{}')) continue;
+        const [part, ...steps] = path.split('.');
+        assert.ok(leadsTo(kind.kind.toLowerCase() + part, steps), `${kind.kind}.${path}`);
       }
     }
+  });
+
+  it('describes each type once', () => {
+    assert.equal(new Set(sections.values()).size, sections.size);
+    assert.equal(text.match(/pathStyle` \|/g)?.length, 1);
+    assert.doesNotMatch(text, /nodeSelectorTerms/);
   });
 
   it('says what the rules say', () => {
