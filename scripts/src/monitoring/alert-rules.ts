@@ -62,7 +62,7 @@ export function renderRunbookIndex(files: readonly RuleFile[]): string {
   const rows = files.flatMap((file) =>
     rulesOf(file).map((rule) => {
       const link = `[\`${rule.alert}\`](${entryOf(file.feature, rule)})`;
-      return `| ${link} | ${rule.labels['severity']} | ${file.feature} |`;
+      return `| ${link} | ${rule.labels['severity']} |`;
     }),
   );
   return `<!-- Generated from ${RULES_FOLDER} by npm run generate. -->
@@ -72,8 +72,8 @@ export function renderRunbookIndex(files: readonly RuleFile[]): string {
 Each entry says when an alert fires and what to do. To install the alerts, see
 [Monitor a cluster](../guides/monitor.md). In the commands, \`NAME\` is the alert's label \`mysql_cluster\`.
 
-| Alert | Severity | Area |
-| --- | --- | --- |
+| Alert | Severity |
+| --- | --- |
 ${rows.join('\n')}
 `;
 }
