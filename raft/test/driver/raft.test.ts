@@ -161,6 +161,8 @@ describe('three nodes over TCP', () => {
     await until('the joint membership is left', () => !cluster.node(leader).raft.status().joint);
     await cluster.stop(a!);
     await cluster.stop(b!);
+    // A proposal that comes back within a snapshot has no result, so its outcome would be unknown.
+    await until('node 5 has its snapshot', () => cluster.node(5).raft.status().appliedIndex > 0);
     await cluster.write(5, 'after');
     await cluster.node(4).raft.read();
     assert.deepEqual(cluster.node(4).journal.entries, ['after']);
