@@ -150,7 +150,8 @@ describe('the metrics of mysqld', { skip }, () => {
 
   it('of the sidecar come from every collector, with an account that can read no rows', async (t) => {
     const pod = { initContainers: [{}], containers: [{}], volumes: [] };
-    const { args } = withExporter(pod, { collectors: EXPORTER_COLLECTORS }).containers[1];
+    const { args } = withExporter(pod, { exporter: { collectors: EXPORTER_COLLECTORS } })
+      .containers[1];
     const flags = args.filter((arg) => arg.includes('collect.'));
     const samples = await (await startExporter(t, flags))();
     const names = [...samples.keys()];
