@@ -16,6 +16,7 @@ const { values, positionals } = parseArgs({
 const PAIRS = 5;
 const TURN_MS = 2_000;
 const STATEMENTS = 5;
+const LEAVE_MS = 4_000;
 const THINK_MS = 200;
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
@@ -78,8 +79,12 @@ async function throughput(): Promise<void> {
 async function switchOver(): Promise<number> {
   const beganAtMs = performance.now();
   pair.route({ handsOver: true });
-  // It asks as often as an agent does.
-  for (let left = await pair.proxied(); left > 0; left = await pair.proxied())
+  // It asks as often and waits as long as an agent does.
+  for (
+    let left = await pair.proxied();
+    left > 0 && performance.now() < beganAtMs + LEAVE_MS;
+    left = await pair.proxied()
+  )
     await delay(2 + Math.min(200, left / 4));
   pair.failOver();
   return performance.now() - beganAtMs;
@@ -117,13 +122,9 @@ async function memory(): Promise<void> {
   for (const client of relayed) await client.end();
   const clients = await start(false, relayed.length);
   print(`${clients.length} idle sessions of the proxy: ${peak()}`);
-  const beganAtMs = performance.now();
-  const leftMs = await switchOver();
-  for (const client of clients) await client.ping();
-  const allMs = performance.now() - beganAtMs;
-  print(
-    `they left after ${leftMs.toFixed(0)} ms and answered after ${allMs.toFixed(0)} ms, with ${peak()}`,
-  );
+  await switchOver();
+  const pings = await Promise.allSettled(clients.map((client) => client.ping()));
+  print(`${pings.filter((it) => it.status === 'fulfilled').length} of them moved, with ${peak()}`);
 }
 
 try {

@@ -128,7 +128,8 @@ export class Lobby {
       this.#host.cannotMove(client, failure instanceof UnmovableError ? failure : error);
     };
     this.#waiters.set(client, { giveUp: gaveUp, dispose: () => this.#forget(client) });
-    this.#moves.add(client, () =>
+    const hasCommand = (): boolean => client.readableLength > 0;
+    this.#moves.add(client, hasCommand, () =>
       this.#transfer(client, {
         // The time in the queue does not count while other sessions arrive.
         deadlineMs: Math.max(leftAtMs, this.#movedAtMs) + this.#options.holdMs - performance.now(),

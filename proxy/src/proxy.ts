@@ -21,12 +21,13 @@ import { Inspections } from './inspections.ts';
 import { Introductions } from './known-accounts.ts';
 import { Link, type LinkOptions } from './link.ts';
 import { Lobby } from './lobby.ts';
+import { MoveQueue } from './move-queue.ts';
 import type { ProxyCounters, ProxyOptions, TcpProxy } from './options.ts';
 import { ER_SERVER_SHUTDOWN, errorAnswer } from './protocol/error-packet.ts';
 import { OBSTACLES, type Obstacle, UnmovableError } from './protocol/obstacle.ts';
 import { ignoreErrors } from './protocol/wire.ts';
 import type { Session } from './session.ts';
-import { capture } from './session-capture.ts';
+import { capture, type Inspect } from './session-capture.ts';
 import { SessionLink } from './session-link.ts';
 import type { Connected } from './transfer.ts';
 
@@ -59,6 +60,7 @@ class RoutedProxy implements TcpProxy {
   readonly #server: Server;
   readonly #lobby: Lobby;
   readonly #inspections = new Inspections();
+  readonly #captures = new MoveQueue();
   readonly #introductions: Introductions | null;
   readonly #disconnections: NonNullable<ProxyOptions['disconnections']>;
   readonly #links = new Map<Link, Backend>();
@@ -235,12 +237,22 @@ class RoutedProxy implements TcpProxy {
     const { client, server } = options;
     const { kind } = this.#options;
     const by = session.terminated?.by;
-    const inspect = by ? (id: number) => this.#inspections.ask(by, member, id) : null;
-    const link: Link = new SessionLink({
+    const inspect: Inspect | null = by
+      ? async (id) => {
+          const seen = await this.#inspections.ask(by, member, id);
+          await new Promise<void>((begin) =>
+            this.#captures.add(client, () => link.hasCommand, begin),
+          );
+          return seen;
+        }
+      : null;
+    const link: SessionLink = new SessionLink({
       ...{ ...options, session, isMoved },
       unlockMs: by ? UNLOCK_MS[role] : 0,
       capture: async () =>
-        this.#ending.has(link) ? null : await capture(server, session, inspect),
+        this.#ending.has(link)
+          ? null
+          : await capture(server, session, inspect).finally(() => this.#captures.delete(client)),
       redirect: by
         ? (kill) => redirectKill(kill, { session, member, kind }, this.#membersFor(client), by)
         : null,

@@ -59,6 +59,10 @@ export class SessionLink extends Link {
     return this.isMet && this.#conversation.isFollowed;
   }
 
+  get hasCommand(): boolean {
+    return this.#queue.size > 0;
+  }
+
   override hold(): void {
     super.hold();
     this.#pump();

@@ -140,7 +140,7 @@ function settings() {
       "SET session_track_system_variables = CONCAT(@@global.session_track_system_variables, ',transaction_isolation')",
     ],
   ])
-    it(`still moves after ${statements.join('; ')}`, async () => {
+    it(`moves after ${statements.join('; ')}`, async () => {
       const client = await aClient();
       for (const sql of statements) await client.query(sql);
       const port = await client.prepare('SELECT @@port AS value');
@@ -263,7 +263,19 @@ function timing() {
     assert.equal(await waits, pair.target(0).port);
   });
 
-  it('still asks about an earlier statement of the same command', async () => {
+  it('is counted by its server, and so is an idle transaction behind a member', async () => {
+    const [, client] = [await aClient(), await aClient()];
+    const count = () => pair.members[0].server.sql.proxiedSessions(5_000);
+    const isMember = String(await ask(client, '@radondb_proxy')) === '1';
+    const before = await count();
+    await client.query('BEGIN');
+    const isCounted = ({ all, inTransaction, events }) =>
+      all === 2 && inTransaction === Number(isMember) && events > before.events;
+    await eventually('the counts', () => count().then(isCounted), { explain: count });
+    assert.equal(before.inTransaction, 0);
+  });
+
+  it('asks about an earlier statement of the same command', async () => {
     const client = await aClient({ multipleStatements: true });
     await client.query('DO 0');
     await pair.switchOver();

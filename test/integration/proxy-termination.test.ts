@@ -63,7 +63,7 @@ function logins() {
     await assert.rejects(aClient({ ssl: undefined }), { errno: 3159 });
   });
 
-  it('still follows the tls_version of mysqld', async (t) => {
+  it('follows the tls_version of mysqld', async (t) => {
     const allow = async (versions) => {
       await pair.admins[0].query(`SET GLOBAL tls_version = '${versions}'`);
       await pair.admins[0].query('ALTER INSTANCE RELOAD TLS');
@@ -84,7 +84,7 @@ function logins() {
       await assert.rejects(logIn(aSocket(), login, LIMITED.password, tls), /compression/);
   });
 
-  it('still waits while more sessions move than new clients may wait', async () => {
+  it('waits while more sessions move than new clients may wait', async () => {
     const small = await aProxy({ maxWaiting: 1 });
     await aClient({}, small);
     pair.route({ handsOver: true });
@@ -181,7 +181,7 @@ function cancels() {
     await neighbour.ended;
   });
 
-  it('is still redirected as a prepared statement, and refused if its ID cannot be read', async () => {
+  it('is redirected as a prepared statement, and refused if its ID cannot be read', async () => {
     const [client, killer] = [await aClient(), await aClient({ multipleStatements: true })];
     const { id, result } = await sleep(client);
     for (const sql of [`KILL QUERY ${id} + 0`, `KILL QUERY ${id}; DO 0`])
@@ -226,7 +226,7 @@ function replicas() {
     }
   });
 
-  it('can still release its lock, and then moves', async () => {
+  it('can release its lock, and then moves', async () => {
     pair.route({ replicas: [pair.target(1)] });
     const client = await aClient({}, await aProxy({ kind: 'replicas' }));
     await client.query("DO GET_LOCK('job', 0)");
@@ -235,7 +235,7 @@ function replicas() {
     assert.equal(await ask(client, '@@port'), pair.target(0).port);
   });
 
-  it('still moves, to the primary, if the replicas have no free connection', async (t) => {
+  it('moves, to the primary, if the replicas have no free connection', async (t) => {
     const client = await aClient({}, await aProxy({ kind: 'replicas' }));
     await pair.admins[1].query('SET GLOBAL max_connections = 1');
     t.after(() => pair.admins[1].query('SET GLOBAL max_connections = 50'));

@@ -35,12 +35,16 @@ const NUDGE_ROWS = { first: 2, count: 254 };
 /**
  * information_schema.innodb_trx is of no use here, because frequent reads keep it from being refreshed.
  * An idle transaction shortens the wait only if it comes through a member's proxy, whose mark is 1.
+ * The tables are not joined, because each lookup in performance_schema scans all threads.
  */
-const PROXIED_SESSIONS = `SELECT COUNT(*) AS everybody,
-    COUNT(CASE WHEN t.PROCESSLIST_COMMAND = 'Sleep' AND x.STATE = 'ACTIVE' AND v.VARIABLE_VALUE = '1' THEN 1 END) AS in_transaction,
-    COALESCE(SUM((SELECT MAX(s.EVENT_ID) FROM performance_schema.events_statements_current s WHERE s.THREAD_ID = t.THREAD_ID)), 0) AS events
-  FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t ON t.THREAD_ID = v.THREAD_ID
-    LEFT JOIN performance_schema.events_transactions_current x ON x.THREAD_ID = t.THREAD_ID WHERE v.VARIABLE_NAME = ${quote(PROXIED)}`;
+const PROXIED_SESSIONS = `SELECT COUNT(*) AS everybody, COUNT(NULLIF(facts = 3, 0)) AS in_transaction, COALESCE(SUM(event), 0) AS events
+  FROM (SELECT SUM(fact) AS facts, MAX(event) AS event FROM (
+    SELECT THREAD_ID, 1 AS marked, VARIABLE_VALUE = '1' AS fact, 0 AS event
+      FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = ${quote(PROXIED)}
+    UNION ALL SELECT THREAD_ID, 0, 1, 0 FROM performance_schema.threads WHERE PROCESSLIST_COMMAND = 'Sleep'
+    UNION ALL SELECT THREAD_ID, 0, 1, 0 FROM performance_schema.events_transactions_current WHERE STATE = 'ACTIVE'
+    UNION ALL SELECT THREAD_ID, 0, 0, EVENT_ID FROM performance_schema.events_statements_current
+  ) parts GROUP BY THREAD_ID HAVING MAX(marked)) sessions`;
 
 /** What is needed to speak to one mysqld. */
 export interface MysqldSqlOptions {

@@ -75,7 +75,7 @@ const proxySchema = Type.Object(
     ),
     resources: Type.Optional(
       containerResourcesSchema(
-        'CPU and memory of each proxy pod. Default: requests of 100m and 128Mi. A pod uses at most about one core, and 512Mi for 5,000 idle sessions.',
+        'CPU and memory of each proxy pod. Default: requests of 100m and 128Mi. A pod uses at most about one core, and 130Ki for each encrypted session.',
       ),
     ),
     ...oneServiceSchema('proxy').properties,
