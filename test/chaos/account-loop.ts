@@ -1,9 +1,9 @@
 /** An administrator that creates and drops accounts. Each of its commits blocks all logins. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { MysqlConnection, type Row } from '@radondb/mysql/checker';
 import { declaredObjects } from '../support/declared-objects.ts';
 import type { DemoCluster } from '../support/radondb-command.ts';
 import { waiting } from '../support/wait.ts';
-import { MysqlConnection, type Row } from './mysql-connection.ts';
 import type { Credentials } from './mysql-database.ts';
 import { nowMs } from './wait.ts';
 

@@ -1,5 +1,5 @@
+import { longestMs, outages, totalAboveMs } from '@radondb/mysql/checker';
 import { type Aftermath, AftermathReader, NOTHING } from './aftermath.ts';
-import { longestMs, outages, totalAboveMs } from './availability.ts';
 import { type Comeback, watchComeback } from './comeback.ts';
 import type { PlannedFault } from './fault-plan.ts';
 import type { FaultRecord } from './fault-record.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { MysqlConnection, Row } from '@radondb/mysql/checker';
 import type { MemberContent } from '../checker/member-checker.ts';
 import { compareMembers } from '../checker/member-checker.ts';
 import { TableDigester } from '../checker/table-digest.ts';
 import type { FinalState, UnreadMember } from '../checker/verdict.ts';
-import type { MysqlConnection, Row } from './mysql-connection.ts';
 import { parseItems } from './mysql-session.ts';
 import type { ClusterView, MemberView } from './ports.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
-import { percentile } from './percentile.ts';
+import { percentile } from '@radondb/mysql/checker';
 import { nowMs } from './wait.ts';
 
 /** What the machine could do at one moment; numbers mean little without it. */

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { MysqlConnection } from '@radondb/mysql/checker';
 import type { ConnectionOptions } from 'mysql2';
 import { INITIAL_VALUE } from '../checker/register-history.ts';
 import type { FinalState } from '../checker/verdict.ts';
 import { readFinalState } from './final-state.ts';
-import { MysqlConnection } from './mysql-connection.ts';
 import { MysqlSession, serverOf, WHO_ANSWERS } from './mysql-session.ts';
 import type {
   ChaosDatabase,

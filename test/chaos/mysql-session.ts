@@ -1,6 +1,6 @@
+import type { MysqlConnection, Row, StatementResult } from '@radondb/mysql/checker';
+import { breaksSession, type DriverFailure, outcomeOfCommit } from '@radondb/mysql/checker';
 import type { CounterValue, Swap, Transfer } from '../checker/operation.ts';
-import type { MysqlConnection, Row, StatementResult } from './mysql-connection.ts';
-import { breaksSession, type DriverFailure, outcomeOfCommit } from './mysql-outcome.ts';
 import type { Answer, ServerIdentity, Session } from './ports.ts';
 
 const MOVE_MONEY = 'UPDATE accounts SET balance = balance + IF(id = ?, -?, ?) WHERE id IN (?, ?)';

@@ -1,9 +1,9 @@
+import { percentile } from '@radondb/mysql/checker';
 import { violations } from '../checker/verdict.ts';
 import { FAULT_KINDS } from './fault-plan.ts';
 import type { FaultRecord } from './fault-record.ts';
 import { type MachineState, stealPercent } from './machine.ts';
 import { describeOldSides, oldSideFailures } from './old-side-report.ts';
-import { percentile } from './percentile.ts';
 import type { WayBack } from './ports.ts';
 import type { RunResult } from './runner.ts';
 import { textTable } from './text-table.ts';

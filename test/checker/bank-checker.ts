@@ -1,5 +1,5 @@
+import { checkSet, isSetSound, type SetVerdict } from '@radondb/mysql/checker';
 import type { Operation, Transfer } from './operation.ts';
-import { checkSet, isSetSound, type SetVerdict } from './set-checker.ts';
 
 /** The bank at the end of the run. */
 export interface BankState {

@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { longestMs, outages, totalAboveMs } from '../chaos/availability.ts';
+import {
+  driverFailure,
+  longestMs,
+  outages,
+  outcomeOfCommit,
+  percentile,
+  totalAboveMs,
+} from '@radondb/mysql/checker';
 import { parseStatus } from '../chaos/cluster-status.ts';
 import { LINK_FAULTS } from '../chaos/fault-plan.ts';
-import { driverFailure, outcomeOfCommit } from '../chaos/mysql-outcome.ts';
 import { parseOptions, UsageError } from '../chaos/options.ts';
-import { percentile } from '../chaos/percentile.ts';
 import { isOurs, NotOursError } from '../chaos/process-check.ts';
 import { wayBack } from '../chaos/way-back.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { checkSet } from '@radondb/mysql/checker';
 import { checkCounters } from './counter-checker.ts';
 import type { Operation } from './operation.ts';
-import { checkSet } from './set-checker.ts';
 
 const WRITER = 1;
 const READER = 9;

@@ -1,4 +1,4 @@
-import { InvalidHistoryError } from './invalid-history-error.ts';
+import { InvalidHistoryError } from '@radondb/mysql/checker';
 import type { ListContent, Operation } from './operation.ts';
 
 /** `others`: the reader did not append what it misses itself; the lease bounds such reads and does not forbid them (I7). */

@@ -1,4 +1,5 @@
 /** What a client did and saw. A history is the list of these, in the order of their invocation. */
+import type { Outcome } from '@radondb/mysql/checker';
 
 /** Amounts are whole units; accounts are numbered from 0. */
 export interface Transfer {
@@ -42,12 +43,7 @@ export type Action =
   | { readonly kind: 'transfer'; readonly transfer: Transfer }
   | { readonly kind: 'read-balances'; readonly balances: readonly number[] | null };
 
-/**
- * `ok`: the client was told that it happened. `fail`: it certainly did not and will not. `unknown`:
- * everything else, such as a connection that was lost after the statement was sent; it may even
- * take effect later.
- */
-export type Outcome = 'ok' | 'fail' | 'unknown';
+export type { Outcome };
 
 export interface Operation {
   /** The client; each does one thing at a time. */

@@ -1,4 +1,4 @@
-import { InvalidHistoryError } from './invalid-history-error.ts';
+import { InvalidHistoryError } from '@radondb/mysql/checker';
 import type { Action, Operation } from './operation.ts';
 
 /** What every register holds until somebody sets it; no client writes it. */

@@ -1,10 +1,10 @@
+import { checkSet, isSetSound, type SetVerdict } from '@radondb/mysql/checker';
 import { type BankState, type BankVerdict, checkBank, isBankSound } from './bank-checker.ts';
 import { type CounterVerdict, checkCounters } from './counter-checker.ts';
 import { checkLists, type ListVerdict } from './list-checker.ts';
 import { compareMembers, type MemberContent, type MemberDifference } from './member-checker.ts';
 import type { CounterValue, ListContent, Operation, RegisterValue } from './operation.ts';
 import { checkRegisters, type RegisterVerdict } from './register-checker.ts';
-import { checkSet, isSetSound, type SetVerdict } from './set-checker.ts';
 
 /** What is there when everything has ended and every replica has caught up. */
 export interface FinalState {

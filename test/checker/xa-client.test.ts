@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { checkSet } from '@radondb/mysql/checker';
 import { FakeCluster } from '../chaos/fake-cluster.ts';
 import { TallyKeeper } from '../chaos/tally.ts';
 import { waitUntil } from '../chaos/wait.ts';
 import { XaClient } from '../chaos/xa-client.ts';
 import { History } from './history.ts';
-import { checkSet } from './set-checker.ts';
 
 const DEADLINE_MS = 20_000;
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { openStore } from '@radondb/backup/store';
-import { MysqlConnection } from '../chaos/mysql-connection.ts';
+import { MysqlConnection } from '@radondb/mysql/checker';
 import { startNodeCluster, untilTrue } from '../nodes/cluster.ts';
 import { prepareImages } from '../nodes/images.ts';
 import { installOperator, ok } from '../nodes/operator.ts';

@@ -1,5 +1,5 @@
 /** Plays one scenario from a whole cluster to a whole cluster under a workload of its own, and judges every acknowledged write of it. */
-import { longestMs, outages } from '../chaos/availability.ts';
+import { longestMs, outages } from '@radondb/mysql/checker';
 import { Prober } from '../chaos/prober.ts';
 import { nowMs } from '../chaos/wait.ts';
 import { keyOf, Workload } from '../chaos/workload.ts';

@@ -1,7 +1,7 @@
 /** What the chaos workload needs of a database, through a Service; at the end each pod is read itself. */
 
+import { MysqlConnection } from '@radondb/mysql/checker';
 import { readFinalState } from '../chaos/final-state.ts';
-import { MysqlConnection } from '../chaos/mysql-connection.ts';
 import { type Credentials, DATABASE, MysqlDatabase } from '../chaos/mysql-database.ts';
 import type { ClusterView, WorkloadShape } from '../chaos/ports.ts';
 import type { FinalState } from '../checker/verdict.ts';

@@ -1,7 +1,7 @@
 /** Volume snapshots in real pods: backup, seeding and restore. Run by long/cluster/snapshots-pods.test.ts. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { MysqlConnection } from '../chaos/mysql-connection.ts';
+import { MysqlConnection } from '@radondb/mysql/checker';
 import { startNodeCluster, untilTrue } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
 import { prepareImages } from '../nodes/images.ts';

@@ -1,7 +1,7 @@
 /** The applications: a checked writer, and a client that runs ordinary SQL. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MysqlConnection } from '../chaos/mysql-connection.ts';
+import type { MysqlConnection } from '@radondb/mysql/checker';
 import type { Random } from '../checker/random.ts';
 import { contentOf, ordinarySql } from '../support/ordinary-sql.ts';
 import { type Site, until } from '../support/site.ts';

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { countGtids } from '@radondb/api';
-import { percentile } from '../chaos/percentile.ts';
+import { percentile } from '@radondb/mysql/checker';
 import { type Random, seededRandom } from '../checker/random.ts';
 import { findRealMysqld, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
 import { RewindPair, type Trial } from './pair.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { MysqlConnection } from '@radondb/mysql/checker';
 import { parse } from 'yaml';
 import { runCli } from '../../cli/test/run-cli.ts';
-import { MysqlConnection } from '../chaos/mysql-connection.ts';
 import { isOurs } from '../chaos/process-check.ts';
 import { apiCall, type Json } from '../integration/controller/api-call.ts';
 import { DemoCluster, type Status } from './radondb-command.ts';

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
-import { MysqlConnection } from '../../chaos/mysql-connection.ts';
+import { MysqlConnection } from '@radondb/mysql/checker';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { HOST_ADDRESS } from '../../nodes/places.ts';

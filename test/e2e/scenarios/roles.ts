@@ -1,6 +1,6 @@
 /** `spec.primary` with zones, a maintenance window, and the estimated failover time. */
 import assert from 'node:assert/strict';
-import { MysqlConnection } from '../../chaos/mysql-connection.ts';
+import { MysqlConnection } from '@radondb/mysql/checker';
 import { untilTrue } from '../../nodes/cluster.ts';
 import type { Scenario } from '../scenario.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { MEMBER_PORTS } from '@radondb/api';
-import { MysqlConnection } from '../../chaos/mysql-connection.ts';
+import { MysqlConnection } from '@radondb/mysql/checker';
 import { untilTrue } from '../../nodes/cluster.ts';
 import type { DeployedCluster } from '../deployed-cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';

@@ -13,10 +13,11 @@ export interface Outage {
 export function outages(okAtMs: readonly number[], fromMs: number, untilMs: number): Outage[] {
   const gaps: Outage[] = [];
   let index = firstAfter(okAtMs, fromMs);
-  let previous = index > 0 ? okAtMs[index - 1]! : fromMs;
+  let previous = okAtMs[index - 1] ?? fromMs;
   for (; index < okAtMs.length && previous < untilMs; index += 1) {
-    gaps.push({ fromMs: previous, untilMs: okAtMs[index]! });
-    previous = okAtMs[index]!;
+    const next = okAtMs[index] ?? previous;
+    gaps.push({ fromMs: previous, untilMs: next });
+    previous = next;
   }
   return gaps;
 }
@@ -38,7 +39,7 @@ function firstAfter(ascending: readonly number[], bound: number): number {
   let high = ascending.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (ascending[middle]! <= bound) low = middle + 1;
+    if ((ascending[middle] ?? bound) <= bound) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -1,4 +1,4 @@
-import type { Outcome } from '../checker/operation.ts';
+import type { Outcome } from './set-checker.ts';
 
 /** A failure as mysql2 reports it: `errno` and `sqlState` when the server said so itself. */
 export interface DriverFailure {

@@ -1,5 +1,11 @@
 import { InvalidHistoryError } from './invalid-history-error.ts';
-import type { Outcome } from './operation.ts';
+
+/**
+ * `ok`: the client was told that it happened. `fail`: it certainly did not and will not. `unknown`:
+ * everything else, such as a connection that was lost after the statement was sent; it may even
+ * take effect later.
+ */
+export type Outcome = 'ok' | 'fail' | 'unknown';
 
 /** One attempt to add a key. A key is attempted once in a run. */
 export interface Attempt {
