@@ -5,6 +5,7 @@ export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }
   ['archiver', () => import('@radondb/backup/archiver-worker')],
   ['backup-job', () => import('./backup-job/main.ts')],
   ['binlog-endpoint', () => import('./binlog-endpoint/server.ts')],
+  ['drill', () => import('./drill/worker.ts')],
   ['init-sql', () => import('./init-sql/worker.ts')],
   ['migration', () => import('@radondb/migration/worker')],
   ['query-logs', () => import('./logs/query-logs-worker.ts')],

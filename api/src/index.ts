@@ -52,6 +52,7 @@ export {
   userReclaimPolicy,
 } from './defaults/mysql-user.ts';
 export * from './defaults/versions.ts';
+export * from './drill.ts';
 export { parseDurationMs } from './duration.ts';
 export * from './gtid.ts';
 export * from './host-pattern.ts';
@@ -109,8 +110,9 @@ export {
   mysqlDatabaseSchema,
 } from './v1/mysql-database.ts';
 export { type Grant, MYSQL_USER_KIND, type MysqlUser, mysqlUserSchema } from './v1/mysql-user.ts';
+export { asWritten } from './validate/as-written.ts';
 export { checkLocal } from './validate/local.ts';
-export { type Manifest, parseManifest } from './validate/manifest.ts';
+export { type Manifest, parseManifest, withLocalStore } from './validate/manifest.ts';
 export { validateSchemaSelection } from './validate/migration.ts';
 export { validateMysqlCluster, validateMysqlClusterUpdate } from './validate/mysql-cluster.ts';
 export { validateMysqlDatabase, validateMysqlDatabaseUpdate } from './validate/mysql-database.ts';

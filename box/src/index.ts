@@ -1,3 +1,4 @@
+export { matchesSelector } from './api-server/store/selectors.ts';
 export type { Box } from './box.ts';
 export { clusterNames, readAppliedSpec } from './cluster/applied.ts';
 export { clientCnf, type Login } from './cluster/client-cnf.ts';

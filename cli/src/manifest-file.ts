@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { type Manifest, parseManifest } from '@radondb/api';
+import { API_VERSION, type Manifest, parseManifest, recordOf } from '@radondb/api';
 import { codeOf } from '@radondb/runtime';
 import { UsageError } from './exit-codes.ts';
 import { decodeYaml, parseYaml } from './yaml-documents.ts';
@@ -33,6 +33,16 @@ function describeProblems(path: string, manifest: Manifest): string {
   });
   const count = problems.length === 1 ? 'One thing is' : `${problems.length} things are`;
   return `${count} wrong in ${path}:\n${lines.join('\n')}`;
+}
+
+/** The MysqlClusters of a file, not validated. Other objects are skipped. */
+export async function readClusterDocuments(
+  file: string,
+): Promise<readonly Readonly<Record<string, unknown>>[]> {
+  return parseYaml(file, await readManifestText(file))
+    .map(recordOf)
+    .flatMap((it) => (Array.isArray(it['items']) ? it['items'].map(recordOf) : [it]))
+    .filter(({ apiVersion, kind }) => apiVersion === API_VERSION && kind === 'MysqlCluster');
 }
 
 /** @throws UsageError that says why it cannot be read */

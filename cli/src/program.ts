@@ -8,6 +8,7 @@ import { credentialsCommand } from './commands/credentials.ts';
 import { dashboardCommand } from './commands/dashboard.ts';
 import { doctorCommand } from './commands/doctor.ts';
 import { downCommand } from './commands/down.ts';
+import { drillCommand } from './commands/drill.ts';
 import { dumpCommand } from './commands/dump.ts';
 import { explainCommand } from './commands/explain.ts';
 import { fenceCommand, unfenceCommand } from './commands/fence.ts';
@@ -68,6 +69,7 @@ const COMMANDS = [
   explainCommand,
   dashboardCommand,
   doctorCommand,
+  drillCommand,
   reportCommand,
   convertCommand,
   completionCommand,

@@ -5,8 +5,8 @@
 export function endWhenUnread(args: readonly string[]): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
-      // An import must not stop halfway, and a dump does not need its progress to be read.
-      if (args[0] === 'up' || args[0] === 'import') return;
+      // An import or a drill must not stop halfway, and a dump does not need its progress to be read.
+      if (args[0] === 'up' || args[0] === 'import' || args[0] === 'drill') return;
       if (args[0] === 'dump' && stream === process.stderr) return;
       // A dump that was cut short is a failure, also when its reader has gone.
       const isUnread = error.code === 'EPIPE' && args[0] !== 'dump';

@@ -24,6 +24,7 @@ import { BINLOG_SCENARIOS } from './scenarios/binlog.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CHART_SCENARIOS } from './scenarios/chart.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
+import { DRILL_SCENARIOS } from './scenarios/drill.ts';
 import { DRIVER_SCENARIOS } from './scenarios/drivers.ts';
 import { HOST_SCENARIOS } from './scenarios/hosts.ts';
 import { LIMIT_SCENARIOS } from './scenarios/limits.ts';
@@ -60,6 +61,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...AUTOSCALE_SCENARIOS,
   ...OPERATOR_SCENARIOS,
   ...BACKUP_SCENARIOS,
+  ...DRILL_SCENARIOS,
   ...MIGRATION_SCENARIOS,
   ...CHART_SCENARIOS,
   ...SITE_SCENARIOS,

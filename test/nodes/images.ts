@@ -1,9 +1,9 @@
 /** The images that the nodes are given: the operator's and the agent's of this checkout, and MySQL's. Made while the program still has the machine's network. */
 import { access, mkdir, readdir, rename, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
-import { findMysqld, runCommand } from '@radondb/tools';
+import { findMysqld, findMysqlSeries, howToInstall, runCommand } from '@radondb/tools';
 import { layoutArchive } from './layout-archive.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -78,13 +78,9 @@ export async function previousVersion(revision: string): Promise<PreviousVersion
 }
 
 /** A quarter of a gigabyte that changes with its version only: kept. */
-async function mysqlImage(): Promise<string> {
-  const { mysqld } = await findMysqld({ env: process.env, fetch: 'never' });
-  const tree = /^(\/.+)\/usr\/sbin\/mysqld$/.exec(mysqld.args.at(-1) ?? '')?.[1];
-  if (tree === undefined)
-    throw new Error(
-      'the MySQL of this machine is no root of its own: npm run tools -- --fetch, without RADONDB_MYSQLD',
-    );
+export async function mysqlImage(): Promise<string> {
+  await mkdir(FOLDER, { recursive: true });
+  const tree = await debianRoot();
   const file = join(FOLDER, `${basename(tree)}-with-client-as-${MYSQL_IMAGE.split(':')[1]}.tar`);
   const isThere = await access(file).then(
     () => true,
@@ -105,4 +101,34 @@ async function mysqlImage(): Promise<string> {
   });
   await rename(part, file);
   return file;
+}
+
+async function debianRoot(): Promise<string> {
+  const { mysqld } = await findMysqld({ env: process.env, fetch: 'never' });
+  const tree = /^(\/.+)\/usr\/sbin\/mysqld$/.exec(mysqld.args.at(-1) ?? '')?.[1];
+  if (tree === undefined)
+    throw new Error(
+      'the MySQL of this machine is no root of its own: npm run tools -- --fetch, without RADONDB_MYSQLD',
+    );
+  return tree;
+}
+
+/** Stands for the official image of 8.4: conda-forge's server, at its own prefix, in the Debian root. */
+export async function mysql84Image(): Promise<string> {
+  const server = await findMysqlSeries('8.4', process.env);
+  if (server === null) throw new Error(`MySQL 8.4 is missing: ${howToInstall('8.4')}`);
+  const [tree, file] = [join(FOLDER, 'mysql-8.4'), join(FOLDER, 'mysql-8.4.tar')];
+  const script = `mkdir -p "$0$2/bin" && cp -a "$1/." "$0" && cp -a "$2/lib" "$2/share" "$0$2" &&
+    cp "$2/bin/mysqld" "$0$2/bin" && ln -sf "$2/bin/mysqld" "$0/usr/sbin/mysqld" && chmod -R a+rX "$0"`;
+  const args = ['-c', script, tree, await debianRoot(), dirname(dirname(server.mysqld.file))];
+  try {
+    const { code, stderr } = await runCommand({ file: 'sh', args });
+    if (code !== 0) throw new Error(`the image of MySQL 8.4 cannot be built: ${stderr}`);
+    const name = `docker.io/library/mysql:${DEFAULT_MYSQL_IMAGES['8.4'].split(':')[1]}`;
+    const without = [...UNUSED, 'usr/bin', 'usr/lib/mysql'];
+    await layoutArchive({ file, name, entrypoint: ['/usr/sbin/mysqld'], tree, without });
+    return file;
+  } finally {
+    await rm(tree, { recursive: true, force: true });
+  }
 }

@@ -8,6 +8,7 @@ import { HOST_ADDRESS } from './places.ts';
 const host = { ipBlock: { cidr: `${HOST_ADDRESS}/32` } };
 const members = { matchExpressions: [{ key: 'radondb.com/cluster', operator: 'Exists' }] };
 const jobs = { matchLabels: { 'app.kubernetes.io/name': 'mysql-backup' } };
+const drills = { matchLabels: { 'app.kubernetes.io/name': 'mysql-drill' } };
 const proxies = { matchExpressions: [{ key: 'radondb.com/proxy-of', operator: 'Exists' }] };
 
 /** `spec.networkPolicy` of a cluster that the tests can reach. */
@@ -29,6 +30,7 @@ export async function denyByDefault(nodes: NodeCluster, namespace: string): Prom
     policy('deny', { podSelector: {}, policyTypes: ['Ingress', 'Egress'] }),
     egress('from-members', members, toMembers([3306, 2380, 6448, 8443]), otherSite),
     egress('from-jobs', jobs, toMembers([3306, 8443])),
+    egress('from-drills', drills, toMembers([3306, 6446]), toMembers([6446], { podSelector: proxies })),
     egress('from-proxies', proxies, toMembers([3306, 6448, 8443])),
   ]);
 }

@@ -218,6 +218,11 @@ export function credentialsSecretOf(store: BackupStoreSpec | undefined): string 
   return (store?.s3 ?? store?.azure ?? store?.gcs)?.credentialsSecret;
 }
 
+/** The prefix in a bucket, or the directory in a volume. */
+export function storePathOf({ s3, azure, gcs, volume }: BackupStoreSpec): string {
+  return (s3 ?? azure ?? gcs)?.prefix ?? volume?.path ?? '';
+}
+
 /** The labels that a pod needs to reach a store. */
 export function storeLabels(store: BackupStoreSpec | undefined): Record<string, string> {
   const usesIdentity = store?.azure !== undefined && store.azure.credentialsSecret === undefined;

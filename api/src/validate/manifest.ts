@@ -77,7 +77,7 @@ function validate(value: unknown): ObjectValidation<MysqlCluster | AccountObject
 }
 
 /** Locally, `spec.backup` needs no store. */
-function withLocalStore(value: unknown): unknown {
+export function withLocalStore(value: unknown): unknown {
   if (!isRecord(value) || !isRecord(value['spec'])) return value;
   const { spec } = value;
   if (!isRecord(spec['backup'])) return value;

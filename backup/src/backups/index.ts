@@ -1,4 +1,5 @@
 export * from './catalog.ts';
 export * from './encryption.ts';
 export * from './hold.ts';
+export { inParallel } from './in-parallel.ts';
 export * from './records.ts';

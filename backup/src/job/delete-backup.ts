@@ -56,7 +56,7 @@ export function uploadRecordName(attempt: string): string {
  * @param names the objects in the folder of the backup
  */
 export async function discardUploads(
-  { store, signal }: Job,
+  { store, signal }: Pick<Job, 'store' | 'signal'>,
   folder: string,
   names: readonly string[],
 ): Promise<void> {

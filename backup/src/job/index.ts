@@ -1,4 +1,4 @@
-export { removeBackup } from './delete-backup.ts';
+export { discardUploads, removeBackup } from './delete-backup.ts';
 export * from './job.ts';
 export * from './main.ts';
 export * from './progress.ts';

@@ -35,7 +35,7 @@ export async function checkRights(access: KubeAccess): Promise<readonly Finding[
   );
 }
 
-async function mayI(
+export async function mayI(
   access: KubeAccess,
   { group, resource, subresource }: Right,
   verb: string,

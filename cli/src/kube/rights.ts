@@ -71,6 +71,22 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
     core('persistentvolumeclaims', ['get']),
     ...ASK_AGENT,
   ],
+  drill: [
+    read(['get', 'create', 'patch', 'delete']),
+    { ...CLUSTERS, resource: 'backups', verbs: ['get', 'list', 'create', 'delete'] },
+    ...['backupschedules', 'restores', 'mysqlusers', 'mysqldatabases'].map((resource) => ({
+      ...read(['list']),
+      resource,
+    })),
+    { group: 'apps', resource: 'statefulsets', verbs: ['get', 'list', 'delete'] },
+    core('pods', ['get', 'list', 'create', 'delete']),
+    core('pods', ['get', 'create'], 'portforward'),
+    // The webhook requires `update` of whoever restores from another cluster.
+    core('persistentvolumeclaims', ['get', 'list', 'update', 'delete']),
+    core('secrets', ['get']),
+    optional(EVENTS),
+    optional({ ...core('persistentvolumes', ['get']), clusterWide: true }),
+  ],
   undo: [...CONNECT, core('pods', ['get'])],
   top: CONNECT,
   upgrade: [...CONNECT, core('pods', ['get'])],

@@ -10,8 +10,7 @@ import {
 import { API_VERSION, MYSQL_VERSIONS } from '@radondb/api/v1';
 import type { TargetFacts } from '@radondb/migration/check';
 import { UsageError } from '../exit-codes.ts';
-import { readManifestText } from '../manifest-file.ts';
-import { parseYaml } from '../yaml-documents.ts';
+import { readClusterDocuments } from '../manifest-file.ts';
 
 const RESERVED = { reservedUsers: ['app'] };
 
@@ -35,10 +34,7 @@ export async function plannedCluster(options: {
 
 /** Other objects are skipped. Of several clusters, the one that migrates is meant. */
 async function readCluster(file: string): Promise<MysqlCluster> {
-  const clusters = parseYaml(file, await readManifestText(file))
-    .map(recordOf)
-    .flatMap((it) => (Array.isArray(it['items']) ? it['items'].map(recordOf) : [it]))
-    .filter(({ apiVersion, kind }) => apiVersion === API_VERSION && kind === 'MysqlCluster');
+  const clusters = await readClusterDocuments(file);
   const migrating = clusters.filter(({ spec }) => recordOf(recordOf(spec)['bootstrap'])['migrate']);
   const [cluster, another] = migrating.length > 0 ? migrating : clusters;
   if (cluster === undefined)

@@ -224,7 +224,7 @@ function backupOf(original: Spec, origin: Origin, data: Data | undefined): Spec 
 }
 
 /** The members still need the workload identity to read the store. */
-function withoutBackup({ backup, pod }: Spec): Spec {
+export function withoutBackup({ backup, pod }: Spec): Spec {
   const labels = storeLabels(backup?.store);
   const annotations = backup?.serviceAccountAnnotations;
   const identity = {

@@ -23,11 +23,11 @@ const LOOK_EVERY_MS = 250;
 const ACCESS_DENIED = /MySQL error (1045|1524):/;
 
 /** Always the same, so that a workload identity can trust its ServiceAccount. */
-export function scratchName(cluster: string): string {
-  const name = `${cluster}-scratch`;
+export function scratchName(cluster: string, suffix = 'scratch'): string {
+  const name = `${cluster}-${suffix}`;
   if (name.length <= NAME_LENGTH) return name;
   const digest = createHash('sha256').update(cluster).digest('hex').slice(0, 6);
-  return `${cluster.slice(0, 25)}-${digest}-scratch`;
+  return `${cluster.slice(0, NAME_LENGTH - suffix.length - 8)}-${digest}-${suffix}`;
 }
 
 /** It leaves no volume behind, and no event changes its data after the restore point. */

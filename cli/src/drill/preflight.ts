@@ -1,0 +1,92 @@
+/** What is checked before anything is created. */
+import {
+  authoritySecretName,
+  clusterOfMember,
+  credentialsSecretName,
+  DRILL_LABEL,
+  internalSecretName,
+  LOCAL_STORE_CLAIM,
+  MYSQL_CLUSTER_KIND,
+  referencesIn,
+  tlsSecretName,
+} from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
+import {
+  BACKUP_SCHEDULES,
+  BACKUPS,
+  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
+  MYSQL_CLUSTERS,
+  MYSQL_DATABASES,
+  MYSQL_USERS,
+  PODS,
+  RESTORES,
+  SECRETS,
+} from '@radondb/kube/resources';
+import { mayI } from '../doctor/check-rights.ts';
+import { ForbiddenError, NotDoneError } from '../exit-codes.ts';
+import { getIfExists } from '../kube/agent.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { listAll } from '../kube/list-all.ts';
+import { describeRight, RIGHTS } from '../kube/rights.ts';
+import { clusterOf } from './cleanup.ts';
+import type { Plan } from './spec.ts';
+
+const KINDS = [CLAIMS, PODS, BACKUPS, BACKUP_SCHEDULES, RESTORES, MYSQL_USERS, MYSQL_DATABASES];
+const SECRET_NAMES = [
+  authoritySecretName,
+  credentialsSecretName,
+  internalSecretName,
+  tlsSecretName,
+];
+
+/** A user who could create the scratch cluster but not remove it must not start. */
+export async function requireRights(access: KubeAccess): Promise<void> {
+  const missing: string[] = [];
+  for (const right of RIGHTS['drill']?.filter(({ optional }) => !optional) ?? [])
+    for (const verb of right.verbs)
+      if (!(await mayI(access, right, verb)))
+        missing.push(describeRight({ ...right, verbs: [verb] }));
+  if (missing.length > 0)
+    throw new ForbiddenError(
+      `A drill in namespace ${access.namespace} needs permission to ${missing.join(', ')}`,
+    );
+}
+
+/** A new cluster adopts what an earlier one of its name has left, and the cleanup would delete that. */
+export async function requireFreeNames(access: KubeAccess, plan: Plan): Promise<void> {
+  const { namespace } = access;
+  const names = [plan.name, plan.copy.name];
+  const refuse = (found: KubeObject | undefined): void => {
+    if (found === undefined) return;
+    const what = `${found.kind} ${found.metadata.name}`;
+    throw new NotDoneError(
+      found.metadata.labels?.[DRILL_LABEL] === undefined
+        ? `The drill needs the names ${names.join(' and ')}, which conflict with ${what}. Use another namespace, or another name in the manifest`
+        : `${what} belongs to another drill. If that is no longer running, repeat this command with --cleanup`,
+    );
+  };
+  for (const name of names) {
+    refuse(await getIfExists(access, MYSQL_CLUSTERS, name));
+    for (const nameOf of SECRET_NAMES) refuse(await getIfExists(access, SECRETS, nameOf(name)));
+  }
+  for (const resource of KINDS) {
+    const all = await listAll(access, resource, { namespace });
+    const memberOf = ({ metadata }: KubeObject): string | null =>
+      resource === CLAIMS ? clusterOfMember(metadata.name.replace(/^data-/, '')) : null;
+    refuse(all.find((it) => names.includes(clusterOf(it)) || names.includes(memberOf(it) ?? '')));
+  }
+}
+
+/** Why the scratch cluster cannot have backups, or null. */
+export async function whyNoBackup(
+  access: KubeAccess,
+  { spec: { backup } }: Plan,
+): Promise<string | null> {
+  if (backup === undefined) return 'The manifest has no spec.backup.';
+  for (const { kind, name, field } of referencesIn(MYSQL_CLUSTER_KIND, { backup })) {
+    if (access.isBox && name === LOCAL_STORE_CLAIM) continue;
+    if ((await getIfExists(access, kind === 'Secret' ? SECRETS : CLAIMS, name)) === undefined)
+      return `The ${kind} ${name} of ${field} does not exist in namespace ${access.namespace}.`;
+  }
+  return null;
+}

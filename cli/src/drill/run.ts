@@ -1,0 +1,114 @@
+/** `radondb drill`, from the manifest to the exit code. */
+import { randomBytes } from 'node:crypto';
+import type { DrillLoad } from '@radondb/api';
+import { localName } from '@radondb/box';
+import { type Context, layoutOf } from '../context.ts';
+import { EXIT, ExitError } from '../exit-codes.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { isKube, type KubeOptions } from '../kube/kube-options.ts';
+import { withAccess } from '../kube/with-access.ts';
+import { readLogin } from '../login.ts';
+import { onStopSignals } from '../up/stop-signals.ts';
+import { cleanUp } from './cleanup.ts';
+import { Drill, record } from './drill.ts';
+import { readOrigin } from './manifest.ts';
+import { requireFreeNames, requireRights, whyNoBackup } from './preflight.ts';
+import { renderSteps } from './report.ts';
+import { type Plan, planDrill } from './spec.ts';
+
+/** A short `--timeout` must not cut the cleanup short. */
+const LEAST_CLEANUP_MS = 300_000;
+
+export interface DrillOptions extends KubeOptions {
+  readonly file: string;
+  readonly output: 'table' | 'json';
+  readonly timeout: number;
+  readonly cleanup?: true;
+}
+
+export async function runDrill(
+  context: Context,
+  name: string | undefined,
+  options: DrillOptions,
+): Promise<void> {
+  const { terminal } = context;
+  const isLocal = !isKube(context, options);
+  const origin = await readOrigin(options.file, name, isLocal);
+  const plan = planDrill(origin, randomBytes(6).toString('hex'), isLocal);
+  const namespace = options.namespace ?? origin.metadata.namespace;
+  await withAccess(context, { ...options, ...(namespace && { namespace }) }, async (access) => {
+    const stop = new AbortController();
+    const drill = options.cleanup
+      ? null
+      : await prepare(context, options, interruptible(access, stop.signal), plan);
+    const release = onStopSignals(
+      () => {
+        terminal.err(
+          'Interrupted. Removing what the drill has made; press Ctrl-C again to leave it.\n',
+        );
+        stop.abort();
+      },
+      () => {
+        terminal.err(`To remove ${plan.name}, repeat this command with --cleanup.\n`);
+        process.exit(EXIT.interrupted);
+      },
+    );
+    const call = { access, terminal, waitMs: Math.max(options.timeout, LEAST_CLEANUP_MS) };
+    const steps = [
+      ...((await drill?.run()) ?? []),
+      await record(call, 'cleanup', () => cleanUp(call, plan, drill && plan.id)),
+    ];
+    release();
+    const passed = !stop.signal.aborted && steps.every(({ result }) => result !== 'failed');
+    const report = {
+      cluster: plan.name,
+      namespace: access.namespace,
+      passed,
+      notCopied: plan.notCopied,
+      steps,
+    };
+    terminal.out(
+      `${options.output === 'json' ? JSON.stringify(report, null, 2) : renderSteps(steps)}\n`,
+    );
+    if (!passed) throw new ExitError(stop.signal.aborted ? EXIT.interrupted : EXIT.failed);
+  });
+}
+
+async function prepare(
+  context: Context,
+  options: DrillOptions,
+  access: KubeAccess,
+  plan: Plan,
+): Promise<Drill> {
+  const { terminal } = context;
+  const { namespace, isBox } = access;
+  if (!isBox) await requireRights(access);
+  await requireFreeNames(access, plan);
+  const why = await whyNoBackup(access, plan);
+  terminal.err(`Creating the scratch cluster ${plan.name} in namespace ${namespace}.\n`);
+  if (plan.notCopied.length > 0) terminal.err(`Not copied: ${plan.notCopied.join(', ')}.\n`);
+  if (why !== null) terminal.err(`The backup and the restore will be skipped. ${why}\n`);
+  const { backup: _unusable, ...spec } = plan.spec;
+  const address = async (): Promise<NonNullable<DrillLoad['address']>> => {
+    const name = localName({ namespace, name: plan.name });
+    const { host, port } = await readLogin(layoutOf(context, options), name, 'primary');
+    return { host, port };
+  };
+  return new Drill({
+    call: { access, terminal, waitMs: options.timeout },
+    plan: why === null ? plan : { ...plan, spec },
+    whyNoBackup: why,
+    ...(isBox && { address }),
+  });
+}
+
+function interruptible(access: KubeAccess, signal: AbortSignal): KubeAccess {
+  return {
+    ...access,
+    call: { ...access.call, signal },
+    // The credentials in it are renewed during a long run.
+    get config() {
+      return access.config;
+    },
+  };
+}
