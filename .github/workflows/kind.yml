@@ -59,6 +59,7 @@ jobs:
           name: kind-images
           path: .build/kind
       # The runner's AppArmor profile for its own MySQL would also confine /usr/sbin/mysqld in kind.
+      # Not every runner image loads it.
       - run: sudo apparmor_parser --remove /etc/apparmor.d/usr.sbin.mysqld || true
       - run: .ci/kind cluster
       - run: .ci/kind install

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MysqlConnection } from '@radondb/mysql/checker';
 import { startDrill } from '../../support/drill.ts';
+import { kubectlOf } from '../../support/demo-kubectl.ts';
+import { startMinio, withoutMinio } from '../../support/minio.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 describe('a local drill', () => {
@@ -56,6 +58,22 @@ describe('a local drill', () => {
     assert.deepEqual(skipped, ['switchover', 'backup', 'restore']);
     assert.match(rows.switchover.message, /No other member/);
     assert.match(rows.restore.message, /Secret absent .* does not exist/);
+    await nothingIsLeft();
+  });
+
+  it('names a store that rejects its keys, and still removes the cluster', { skip: withoutMinio }, async (t) => {
+    const minio = await startMinio();
+    t.after(() => minio.stop());
+    const keys = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'].map((it) => `--from-literal=${it}=wrong`);
+    await (await kubectlOf(demo))('create', 'secret', 'generic', 's3', ...keys);
+    const s3 = { ...minio.settings.s3, credentialsSecret: 's3' };
+    const file = manifest('shop', { replicas: 1, backup: { store: { s3 } } });
+    const { rows, table, failed } = await start(t, file).ends(1);
+    t.diagnostic(`\n${table}`);
+    assert.deepEqual(failed, ['backup', 'cleanup'], table);
+    assert.match(rows.backup.message, /credentials/i);
+    assert.equal(rows.restore.message, 'The step backup failed.');
+    assert.match(rows.cleanup.message, /^Removed shop-drill\. Delete drill_\w+\/ from the backup store/);
     await nothingIsLeft();
   });
 
