@@ -139,10 +139,16 @@ async function retained(
   volumes: ReadonlySet<string>,
 ): Promise<readonly string[]> {
   const kept: string[] = [];
+  let why = 'because their reclaim policy is Retain';
   for (const name of [...volumes].filter(Boolean)) {
-    const volume = await client.get(PERSISTENT_VOLUMES, { name }, call).catch(() => null);
-    if (recordOf(volume?.['spec'])['persistentVolumeReclaimPolicy'] === 'Retain') kept.push(name);
+    try {
+      const { spec } = await client.get(PERSISTENT_VOLUMES, { name }, call);
+      if (recordOf(spec)['persistentVolumeReclaimPolicy'] === 'Retain') kept.push(name);
+    } catch (error) {
+      if (isNotFound(error)) continue;
+      kept.push(name);
+      why = 'if their reclaim policy is Retain';
+    }
   }
-  if (kept.length === 0) return [];
-  return [`Delete the PersistentVolumes ${kept.join(', ')}, whose reclaim policy is Retain.`];
+  return kept.length === 0 ? [] : [`The PersistentVolumes ${kept.join(', ')} remain ${why}.`];
 }

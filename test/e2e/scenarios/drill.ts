@@ -46,6 +46,7 @@ export const DRILL_SCENARIOS: readonly Scenario[] = [
         const { failed, table } = await drill.ends(130);
         stage.say(`\n${table}`);
         assert.deepEqual(failed, []);
+        assert.match(table, /PersistentVolumes node-.* remain if/);
       }),
   },
 ];
