@@ -30,7 +30,11 @@ const pair = new ProxiedPair();
 const children: ChildProcess[] = [];
 
 async function start(isRelay: boolean, count: number): Promise<Connection[]> {
-  const child = fork(new URL('tls-process.ts', import.meta.url), { serialization: 'advanced' });
+  const child = fork(new URL('tls-process.ts', import.meta.url), {
+    serialization: 'advanced',
+    // As in a proxy pod.
+    execArgv: [...process.execArgv, '--max-semi-space-size=4'],
+  });
   children.push(child);
   const tls = pair.termination.tls();
   child.send({ isRelay, tls, route: pair.routes.current() });
@@ -39,7 +43,8 @@ async function start(isRelay: boolean, count: number): Promise<Connection[]> {
   child.on('message', async ({ member, ids }) =>
     child.send(await pair.termination.inspect(member, ids)),
   );
-  const login = { ...LIMITED, ssl: { ca: tls.ca } };
+  // By default, mysql2 reserves 400 KiB for the statements of each connection.
+  const login = { ...LIMITED, maxPreparedStatements: 16, ssl: { ca: tls.ca } };
   const clients: Connection[] = [];
   while (clients.length < count) {
     const client = await pair.connect({ host: '127.0.0.1', port }, login);
