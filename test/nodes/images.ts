@@ -113,13 +113,13 @@ async function debianRoot(): Promise<string> {
   return tree;
 }
 
-/** Stands for the official image of 8.4: conda-forge's server, at its own prefix, in the Debian root. */
+/** Stands for the official image of 8.4: conda-forge's server in /usr of the Debian root. */
 export async function mysql84Image(): Promise<string> {
   const server = await findMysqlSeries('8.4', process.env);
   if (server === null) throw new Error(`MySQL 8.4 is missing: ${howToInstall('8.4')}`);
   const [tree, file] = [join(FOLDER, 'mysql-8.4'), join(FOLDER, 'mysql-8.4.tar')];
-  const script = `mkdir -p "$0$2/bin" && cp -a "$1/." "$0" && cp -a "$2/lib" "$2/share" "$0$2" &&
-    cp "$2/bin/mysqld" "$0$2/bin" && ln -sf "$2/bin/mysqld" "$0/usr/sbin/mysqld" && chmod -R a+rX "$0"`;
+  const script = `mkdir -p "$0" && cp -a "$1/." "$0" && cd "$0/usr" && rm -rf share/mysql sbin/mysqld &&
+    cp -a "$2/lib/plugin" "$2"/lib/*.so* lib && cp -a "$2/share/mysql" share && cp "$2/bin/mysqld" sbin`;
   const args = ['-c', script, tree, await debianRoot(), dirname(dirname(server.mysqld.file))];
   try {
     const { code, stderr } = await runCommand({ file: 'sh', args });
