@@ -13,12 +13,19 @@ import { figuresOf, judge } from '../src/drill/report.ts';
 import { COPIED, planDrill } from '../src/drill/spec.ts';
 import { readClusterDocuments } from '../src/manifest-file.ts';
 
-const cluster = (spec, name = 'shop') => ({ apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name }, spec });
+const cluster = (spec, name = 'shop') => ({
+  apiVersion: 'radondb.com/v1',
+  kind: 'MysqlCluster',
+  metadata: { name },
+  spec,
+});
 const plan = (spec) => planDrill(cluster(spec), 'abc', false);
 
 test('nothing that reaches beyond the scratch cluster is copied', () => {
   const foreign = Object.fromEntries(
-    'sites bootstrap migration initSql accounts maintenance verify readOnly paused deletionProtection future'.split(' ').map((it) => [it, 'live']),
+    'sites bootstrap migration initSql accounts maintenance verify readOnly paused deletionProtection future'
+      .split(' ')
+      .map((it) => [it, 'live']),
   );
   const live = {
     ...foreign,
@@ -52,7 +59,10 @@ test('nothing that reaches beyond the scratch cluster is copied', () => {
     tls: { mode: 'required' },
     networkPolicy: { clients: [{ podSelector: { matchLabels: { 'radondb.com/drill': 'abc' } } }] },
     primary: { preferred: { members: ['shop-drill-1'] }, switchBack: { enabled: false } },
-    backup: { store: { s3: { bucket: 'b', prefix: 'prod/drill_abc', credentialsSecret: 's3' } }, automatic: false },
+    backup: {
+      store: { s3: { bucket: 'b', prefix: 'prod/drill_abc', credentialsSecret: 's3' } },
+      automatic: false,
+    },
     pod: { nodeSelector: { disk: 'ssd' }, volumes: [{ name: 'v', emptyDir: {} }] },
   });
   assert.doesNotMatch(JSON.stringify(copy), /live|prod|"shop"/);
@@ -61,7 +71,8 @@ test('nothing that reaches beyond the scratch cluster is copied', () => {
 });
 
 test('the allow-list names existing fields, and copies only types of Kubernetes as a whole', () => {
-  const whole = /\.(resources|initResources|affinity|tolerations|topologySpreadConstraints|imagePullSecrets|securityContext|env|volumes|volumeMounts)$/;
+  const whole =
+    /\.(resources|initResources|affinity|tolerations|topologySpreadConstraints|imagePullSecrets|securityContext|env|volumes|volumeMounts)$/;
   for (const path of COPIED) {
     const schema = path.split('.').reduce((it, key) => it?.properties[key], mysqlClusterSchema);
     assert.ok(schema, path);
@@ -85,7 +96,10 @@ test('anti-affinity spreads the scratch members, and repels no other pod', () =>
   const apart = (...labels) => ({
     podAntiAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: labels.map(term),
-      preferredDuringSchedulingIgnoredDuringExecution: labels.map((it) => ({ weight: 1, podAffinityTerm: term(it) })),
+      preferredDuringSchedulingIgnoredDuringExecution: labels.map((it) => ({
+        weight: 1,
+        podAffinityTerm: term(it),
+      })),
     },
   });
   for (const own of [{ team: 'a' }, { 'radondb.com/cluster': 'shop' }]) {
@@ -114,7 +128,11 @@ test('a file must name one valid cluster', async (t) => {
     writeFileSync(join(folder, 'f'), JSON.stringify({ kind: 'List', items }));
     return readOrigin(join(folder, 'f'), name, false);
   };
-  const two = [cluster({}, 'a'), { kind: 'Secret' }, { ...cluster({}, 'b'), status: { epoch: '?' } }];
+  const two = [
+    cluster({}, 'a'),
+    { kind: 'Secret' },
+    { ...cluster({}, 'b'), status: { epoch: '?' } },
+  ];
   assert.deepEqual(await read(two, 'b'), cluster({}, 'b'));
   await assert.rejects(read(two), /defines a, b: name exactly one/);
   await assert.rejects(read(two, 'c'), /defines a, b/);
@@ -147,7 +165,9 @@ test('any acknowledged row that one member lacks is reported once', () => {
     fc.property(outcomes, outcomes, (before, after) => {
       const attempts = [...before, 'ok', ...after].map((outcome, key) => ({ key, outcome }));
       const all = attempts.filter((it) => it.outcome === 'ok').map((it) => it.key);
-      const members = new Map(Object.entries({ a: all, b: all.filter((it) => it !== before.length) }));
+      const members = new Map(
+        Object.entries({ a: all, b: all.filter((it) => it !== before.length) }),
+      );
       const { lost, wrong, problems } = judge(attempts, members, new Set());
       assert.deepEqual([lost, problems], [[before.length], ['b lacks 1 acknowledged write.']]);
       assert.deepEqual(judge(attempts, members, new Set(wrong)).problems, []);

@@ -18,7 +18,10 @@ const signal = AbortSignal.timeout(840_000);
 async function run(...steps: string[]): Promise<void> {
   const PATH = `${dirname(programs.kubectl)}:${process.env['PATH']}`;
   const env = { ...process.env, PATH, KIND_WORK: work, MYSQL_SERIES: series };
-  const [code] = await once(spawn(join(ROOT, '.ci/kind'), steps, { env, signal, stdio: 'inherit' }), 'exit');
+  const [code] = await once(
+    spawn(join(ROOT, '.ci/kind'), steps, { env, signal, stdio: 'inherit' }),
+    'exit',
+  );
   assert.equal(code, 0, `.ci/kind ${steps.join(' ')}`);
 }
 

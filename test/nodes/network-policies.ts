@@ -30,7 +30,12 @@ export async function denyByDefault(nodes: NodeCluster, namespace: string): Prom
     policy('deny', { podSelector: {}, policyTypes: ['Ingress', 'Egress'] }),
     egress('from-members', members, toMembers([3306, 2380, 6448, 8443]), otherSite),
     egress('from-jobs', jobs, toMembers([3306, 8443])),
-    egress('from-drills', drills, toMembers([3306, 6446]), toMembers([6446], { podSelector: proxies })),
+    egress(
+      'from-drills',
+      drills,
+      toMembers([3306, 6446]),
+      toMembers([6446], { podSelector: proxies }),
+    ),
     egress('from-proxies', proxies, toMembers([3306, 6448, 8443])),
   ]);
 }

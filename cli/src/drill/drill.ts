@@ -129,7 +129,8 @@ export class Drill {
       const whyNoBackup =
         step.name === 'backup' && !isDone ? 'The step backup failed.' : stage.whyNoBackup;
       if (checkedAtMs !== null) this.#ready = { ...stage, cluster, checkedAtMs, whyNoBackup };
-      if (isRestore && isDone) await this.#check(plan.copy.name, lateSteps(plan), row, problems).catch(fail);
+      if (isRestore && isDone)
+        await this.#check(plan.copy.name, lateSteps(plan), row, problems).catch(fail);
     }
     if (problems.length > 0) throw new Error(problems.join(' '));
     if (step.load === undefined)

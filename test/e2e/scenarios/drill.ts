@@ -59,8 +59,16 @@ async function leavingNothing(
   work: (start: Start, keys: () => Promise<string[]>) => Promise<void>,
 ): Promise<void> {
   const { nodes, mysql, signal } = stage;
-  for (const { place: { name } } of nodes.nodes)
-    await mysql.kubectl(['label', '--overwrite', 'node', name, `topology.kubernetes.io/zone=zone-${name}`]);
+  for (const {
+    place: { name },
+  } of nodes.nodes)
+    await mysql.kubectl([
+      'label',
+      '--overwrite',
+      'node',
+      name,
+      `topology.kubernetes.io/zone=zone-${name}`,
+    ]);
   const minio = await startMinio({ host: HOST_ADDRESS });
   const store = await openStore(minio.settings, minio.mounts);
   const keys = async () => (await Array.fromAsync(store.list(''))).map(({ key }) => key);
@@ -77,7 +85,10 @@ async function leavingNothing(
     await work(async (changes = {}, timeout = '5m') => {
       const documents = parseAllDocuments(await readFile(SAMPLE, 'utf8'));
       const spec = {
-        'mysql.resources': { requests: { cpu: '100m', memory: '1Gi' }, limits: { memory: '1536Mi' } },
+        'mysql.resources': {
+          requests: { cpu: '100m', memory: '1Gi' },
+          limits: { memory: '1536Mi' },
+        },
         'storage.size': '2Gi',
         'backup.store.s3.bucket': minio.bucket,
         'backup.store.s3.endpoint': minio.endpoint,
@@ -112,15 +123,25 @@ async function prepareUser({ nodes, mysql }: Stage, keys): Promise<string> {
     resources: [it.subresource ? `${it.resource}/${it.subresource}` : it.resource],
     verbs: it.verbs,
   }));
-  const stringData = { AWS_ACCESS_KEY_ID: keys.accessKeyId, AWS_SECRET_ACCESS_KEY: keys.secretAccessKey };
+  const stringData = {
+    AWS_ACCESS_KEY_ID: keys.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: keys.secretAccessKey,
+  };
   await applyTo(nodes.kubectl, join(nodes.folder, 'driller.json'), [
     { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'shop-s3', namespace }, stringData },
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
     { ...rbac, kind: 'Role', rules },
-    { ...rbac, kind: 'RoleBinding', roleRef: { apiGroup, kind: 'Role', name: metadata.name }, subjects: [{ kind: 'ServiceAccount', ...metadata }] },
+    {
+      ...rbac,
+      kind: 'RoleBinding',
+      roleRef: { apiGroup, kind: 'Role', name: metadata.name },
+      subjects: [{ kind: 'ServiceAccount', ...metadata }],
+    },
   ]);
   const config = parse(await readFile(nodes.controlPlane.kubeconfig, 'utf8'));
-  config.users[0].user = { token: (await mysql.kubectl(['create', 'token', metadata.name])).trim() };
+  config.users[0].user = {
+    token: (await mysql.kubectl(['create', 'token', metadata.name])).trim(),
+  };
   const file = `${nodes.controlPlane.kubeconfig}-driller`;
   await writeFile(file, JSON.stringify(config));
   return file;

@@ -3,8 +3,8 @@ import { existsSync, globSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MysqlConnection } from '@radondb/mysql/checker';
-import { startDrill } from '../../support/drill.ts';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
+import { startDrill } from '../../support/drill.ts';
 import { startMinio, withoutMinio } from '../../support/minio.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
@@ -12,14 +12,26 @@ describe('a local drill', () => {
   const demo = new DemoCluster();
   const manifest = (name, spec) => {
     const file = join(demo.folder, `${name}.yaml`);
-    const cluster = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name }, spec };
+    const cluster = {
+      apiVersion: 'radondb.com/v1',
+      kind: 'MysqlCluster',
+      metadata: { name },
+      spec,
+    };
     writeFileSync(file, JSON.stringify(cluster));
     return file;
   };
-  const start = (t, file, ...more) => startDrill(['-f', file, '--data', demo.data, '--timeout', '3m', ...more], t.signal);
+  const start = (t, file, ...more) =>
+    startDrill(['-f', file, '--data', demo.data, '--timeout', '3m', ...more], t.signal);
   const nothingIsLeft = async () => {
-    await demo.eventually('only the live cluster is left', async () => !(await demo.read('status')).includes('shop-drill'));
-    assert.deepEqual(globSync(['backups/drill_*', 'clusters/shop-drill*/members/*'], { cwd: demo.data }), []);
+    await demo.eventually(
+      'only the live cluster is left',
+      async () => !(await demo.read('status')).includes('shop-drill'),
+    );
+    assert.deepEqual(
+      globSync(['backups/drill_*', 'clusters/shop-drill*/members/*'], { cwd: demo.data }),
+      [],
+    );
     assert.ok(existsSync(join(demo.data, 'clusters/live-drill/members/live-drill-0')));
   };
 
@@ -36,7 +48,13 @@ describe('a local drill', () => {
   });
 
   it('notices one missing row, and still runs every step', async (t) => {
-    const spec = { tls: { mode: 'required' }, ha: { durability: 'strict' }, routing: { proxy: { enabled: true } }, backup: { archive: { enabled: false } }, deletionProtection: true };
+    const spec = {
+      tls: { mode: 'required' },
+      ha: { durability: 'strict' },
+      routing: { proxy: { enabled: true } },
+      backup: { archive: { enabled: false } },
+      deletionProtection: true,
+    };
     const drill = start(t, manifest('shop', spec));
     await drill.reaches('throughput');
     const login = { ...(await demo.login('shop-drill')), ssl: { rejectUnauthorized: false } };
@@ -61,10 +79,14 @@ describe('a local drill', () => {
     await nothingIsLeft();
   });
 
-  it('names a store that rejects its keys, and still removes the cluster', { skip: withoutMinio }, async (t) => {
+  it('names a store that rejects its keys, and still removes the cluster', {
+    skip: withoutMinio,
+  }, async (t) => {
     const minio = await startMinio();
     t.after(() => minio.stop());
-    const keys = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'].map((it) => `--from-literal=${it}=wrong`);
+    const keys = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'].map(
+      (it) => `--from-literal=${it}=wrong`,
+    );
     await (await kubectlOf(demo))('create', 'secret', 'generic', 's3', ...keys);
     const s3 = { ...minio.settings.s3, credentialsSecret: 's3' };
     const file = manifest('shop', { replicas: 1, backup: { store: { s3 } } });
@@ -73,13 +95,18 @@ describe('a local drill', () => {
     assert.deepEqual(failed, ['backup', 'cleanup'], table);
     assert.match(rows.backup.message, /credentials/i);
     assert.equal(rows.restore.message, 'The step backup failed.');
-    assert.match(rows.cleanup.message, /^Removed shop-drill\. Delete drill_\w+\/ from the backup store/);
+    assert.match(
+      rows.cleanup.message,
+      /^Removed shop-drill\. Delete drill_\w+\/ from the backup store/,
+    );
     await nothingIsLeft();
   });
 
   it('cleans up after Ctrl-C while the cluster starts', async (t) => {
     const drill = start(t, manifest('shop', { replicas: 1 }));
-    await demo.eventually('the member starts', async () => existsSync(join(demo.data, 'clusters/shop-drill/members/shop-drill-0')));
+    await demo.eventually('the member starts', async () =>
+      existsSync(join(demo.data, 'clusters/shop-drill/members/shop-drill-0')),
+    );
     drill.child.kill('SIGINT');
     assert.equal((await drill.ends(130)).rows.cleanup.message, 'Removed shop-drill.');
     await nothingIsLeft();
