@@ -34,7 +34,11 @@ const nodes = await startNodeCluster({ nodes: 3, programs, signal, onStep: () =>
 try {
   for (const archive of [join(work, 'images.tar'), mysql]) await nodes.importImages(archive);
   await copyFile(nodes.controlPlane.kubeconfig, join(work, 'kubeconfig'));
-  await run('install', 'drill').finally(() => run('report'));
+  try {
+    await run('install', 'drill');
+  } finally {
+    await run('report');
+  }
   assert.ok((await readFile(join(work, 'results/drill.txt'), 'utf8')).includes(`MySQL ${series}`));
   assert.deepEqual(await readdir(join(work, 'store')), []);
   await run('uninstall');

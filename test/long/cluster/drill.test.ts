@@ -93,7 +93,7 @@ describe('a local drill', () => {
     const { rows, table, failed } = await start(t, file).ends(1);
     t.diagnostic(`\n${table}`);
     assert.deepEqual(failed, ['backup', 'cleanup'], table);
-    assert.match(rows.backup.message, /credentials/i);
+    assert.match(rows.backup.message, /does not know the access key ID/);
     assert.equal(rows.restore.message, 'The step backup failed.');
     assert.match(
       rows.cleanup.message,
