@@ -2034,7 +2034,7 @@ spec:
                           description: "Number of proxy pods. Default: 2."
                         resources:
                           type: object
-                          description: "CPU and memory of each proxy pod. Default: requests of 100m and 128Mi. A pod uses at most about one core, and 512Mi for 5,000 idle sessions."
+                          description: "CPU and memory of each proxy pod. Default: requests of 100m and 128Mi. A pod uses at most about one core, and 130Ki for each encrypted session."
                           properties:
                             requests:
                               type: object
