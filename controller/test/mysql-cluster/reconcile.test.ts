@@ -179,4 +179,12 @@ test('what an admission webhook rewrites is applied once, and later changes stil
   assert.deepEqual(await applied(), ['StatefulSet', 'Deployment']);
   world.spec({ mysql: { resources: { requests: { cpu: '1' } } } });
   assert.deepEqual(await applied(), ['StatefulSet']);
+  // The policy stays for five minutes, and is then removed.
+  for (const admit of [world.client.apply, apply]) {
+    world.client.apply = admit;
+    world.nowMs += 300_000;
+    assert.deepEqual((await applied()).sort(), ['Deployment', 'StatefulSet']);
+  }
+  world.nowMs += 300_000;
+  assert.deepEqual(await applied(), []);
 });

@@ -31,6 +31,7 @@ export function isApplied(
   )
     return false;
   return (
-    covers(found, object) || admitted?.get(objectKey(object.kind, name)) === admittedDigest(found)
+    covers(found, object) ||
+    admitted?.get(objectKey(object.kind, name))?.digest === admittedDigest(found)
   );
 }

@@ -22,7 +22,7 @@ import { admittedDigest } from './admitted.ts';
 import { findForeign, findForeignClaim } from './foreign.ts';
 import { newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
-import type { Observation } from './observation.ts';
+import type { Admitted, Observation } from './observation.ts';
 import { orderOperation, storeOperations } from './operations/carry-out.ts';
 import { covers } from './resources/covers.ts';
 import { NOT_PRUNED } from './resources/metadata.ts';
@@ -51,7 +51,7 @@ export interface ApplyDeps {
   readonly record: (event: PlannedEvent) => void;
   readonly now: () => string;
   /** Collects `Observation.admitted`. */
-  readonly admitted?: Map<string, string>;
+  readonly admitted?: Map<string, Admitted>;
 }
 
 interface Step {
@@ -267,7 +267,7 @@ async function apply(step: Step, desired: DesiredObject): Promise<void> {
 }
 
 async function write(
-  { deps, signal }: Step,
+  { deps, observation, signal }: Step,
   resource: Resource,
   object: ObjectToWrite,
 ): Promise<void> {
@@ -275,8 +275,9 @@ async function write(
     const stored = await deps.client.apply(resource, object, {
       ...{ signal, fieldManager: FIELD_MANAGER, force: true },
     });
-    if (!covers(stored, object))
-      deps.admitted?.set(objectKey(resource.kind, object.metadata.name), admittedDigest(stored));
+    const key = objectKey(resource.kind, object.metadata.name);
+    if (covers(stored, object)) deps.admitted?.delete(key);
+    else deps.admitted?.set(key, { digest: admittedDigest(stored), atMs: observation.nowMs });
   } catch (error) {
     if (isRefusal(error)) {
       deps.record({

@@ -40,7 +40,7 @@ export interface Observation {
   /** Objects of the cluster that exist, by `KIND/NAME`. */
   readonly objects: ReadonlyMap<string, KubeObject>;
   /** By `KIND/NAME`, the digest of what an admission webhook made of the last apply. */
-  readonly admitted?: ReadonlyMap<string, string>;
+  readonly admitted?: ReadonlyMap<string, Admitted>;
   /** What the members say; null: asked, and no answer. Only of pods that exist. */
   readonly reports: ReadonlyMap<string, MemberReport | null>;
   readonly operator: OperatorSettings;
@@ -76,4 +76,9 @@ export function staying(
   return [...objects.values()]
     .filter((it) => it.kind === kind && it.metadata.deletionTimestamp === undefined)
     .map(({ metadata }) => metadata.name);
+}
+
+export interface Admitted {
+  readonly digest: string;
+  readonly atMs: number;
 }

@@ -18,7 +18,7 @@ import { EVENT_REASONS, type EventReason } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
 import { DisconnectionEvents } from './disconnection-events.ts';
 import { HandOverPauses } from './hand-over-pauses.ts';
-import type { Observation } from './observation.ts';
+import type { Admitted, Observation } from './observation.ts';
 import { type ObserveDeps, observe } from './observe.ts';
 import { pauseAmong, planMysqlCluster } from './plan.ts';
 
@@ -26,6 +26,8 @@ import { pauseAmong, planMysqlCluster } from './plan.ts';
 export const STATUS_MANAGER = 'radondb-controller-status';
 /** How often what changes all the time (GTIDs, lag) is written. Milliseconds. */
 const VOLATILE_EVERY_MS = 30_000;
+/** After this time, an object that admission rewrote is applied again, because the policy may have changed. */
+const ADMITTED_MS = 300_000;
 const SOON_MS = 1_000;
 
 export interface MysqlClusterDeps extends ObserveDeps {
@@ -53,7 +55,7 @@ export interface MysqlClusterDeps extends ObserveDeps {
 
 export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
   const writtenAt = new Map<string, number>();
-  const admittedOf = new Map<string, Map<string, string>>();
+  const admittedOf = new Map<string, Map<string, Admitted>>();
   const handOvers = new HandOverPauses(deps.random ?? Math.random);
   const disconnections = new DisconnectionEvents();
   return async (key, { signal }) => {
@@ -68,7 +70,8 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     }
     // Its objects go with it: they are owned by it. Nothing is left to do, so nothing of ours can hang.
     if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
-    const admitted = admittedOf.get(key) ?? new Map<string, string>();
+    const known = [...(admittedOf.get(key) ?? [])];
+    const admitted = new Map(known.filter(([, it]) => deps.now() - it.atMs < ADMITTED_MS));
     admittedOf.set(key, admitted);
     const observation = { ...(await observe(deps, cluster, signal)), admitted };
     const plan = planMysqlCluster(observation);
