@@ -1,4 +1,5 @@
 /** Writes the objects of the file of `radondb up` to the API of a data folder. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Manifest, MysqlCluster } from '@radondb/api';
 import { ApiError, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
 import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
@@ -8,7 +9,7 @@ import type { BoxLayout } from '../data-folder/layout.ts';
 import { requireSpace } from '../data-folder/space.ts';
 import { SpecRefusedError } from '../errors.ts';
 import { pairLocalSites } from '../sites/pair-local.ts';
-import { keepAppliedSpec } from './applied.ts';
+import { keepAppliedSpec, readAppliedSpec } from './applied.ts';
 import { type Applied, checkApplied } from './check-applied.ts';
 import { withLocalBackups } from './local-backups.ts';
 
@@ -56,13 +57,34 @@ export async function applyFile(
   await pairLocalSites(target.client, clusters, target.signal);
   for (const cluster of clusters) {
     const stored = await storedCluster(target, cluster);
-    if (stored !== null && !changed.includes(cluster)) continue;
-    await apply(target, withLocalBackups(cluster, stored, target.env), written.length === 0);
+    const isNew = stored === null || changed.includes(cluster);
+    const patch = metadataPatch(
+      await readAppliedSpec(target.layout, cluster.metadata.name),
+      cluster,
+    );
+    if (!isNew && patch === undefined) continue;
+    if (isNew)
+      await apply(target, withLocalBackups(cluster, stored, target.env), written.length === 0);
+    // This also follows an apply, which does not remove what an earlier patch has added.
+    if (patch) await apply(target, cluster, !isNew && written.length === 0, patch);
     await keepAppliedSpec(target.layout, cluster);
     written.push(cluster);
   }
   for (const object of accountObjects) await apply(target, object, false);
   return [...written, ...accountObjects];
+}
+
+/** A merge patch, because an apply would undo what was changed in the spec by other means. */
+function metadataPatch(
+  before: MysqlCluster | null,
+  { metadata }: MysqlCluster,
+): object | undefined {
+  if (before === null || isDeepStrictEqual(before.metadata, metadata)) return undefined;
+  const [labels, annotations] = (['labels', 'annotations'] as const).map((field) => ({
+    ...Object.fromEntries(Object.keys(before.metadata[field] ?? {}).map((key) => [key, null])),
+    ...metadata[field],
+  }));
+  return { metadata: { labels, annotations } };
 }
 
 /** The cluster may have been deleted since the file was last applied. */
@@ -83,6 +105,7 @@ async function apply(
   { client, signal }: Target,
   declared: Declared,
   isFirst: boolean,
+  patch?: object,
 ): Promise<void> {
   const { kind, metadata } = declared;
   const object = {
@@ -90,12 +113,15 @@ async function apply(
     metadata: { namespace: 'default', ...metadata },
   } as unknown as ObjectToWrite;
   try {
-    await client.apply(RESOURCES[kind], object, {
-      fieldManager: FIELD_MANAGER,
-      force: true,
-      timeoutMs: APPLY_WITHIN_MS,
-      signal,
-    });
+    const options = { fieldManager: FIELD_MANAGER, timeoutMs: APPLY_WITHIN_MS, signal };
+    if (patch)
+      await client.patch(
+        RESOURCES[kind],
+        object.metadata,
+        { type: 'merge', value: patch },
+        options,
+      );
+    else await client.apply(RESOURCES[kind], object, { ...options, force: true });
   } catch (error) {
     if (!(error instanceof ApiError) || error.code >= 500) throw error;
     const message = isFirst

@@ -10,7 +10,7 @@ import { readLocalState } from './local-state.ts';
 export interface Applied {
   /** Members that have no data yet. */
   readonly newMembers: number;
-  /** Those that the file says something new about. The others go on as they are, whatever was changed by other means. */
+  /** Those whose spec has changed in the file. The others go on as they are, whatever was changed by other means. */
   readonly changed: readonly MysqlCluster[];
 }
 
@@ -40,9 +40,7 @@ export async function checkApplied(
     const { name } = cluster.metadata;
     const state = await readLocalState(clusterLayout(layout, name).stateFile);
     const before = await readAppliedSpec(layout, name);
-    const isNew =
-      before === null ||
-      !isDeepStrictEqual([before.metadata, before.spec], [cluster.metadata, cluster.spec]);
+    const isNew = before === null || !isDeepStrictEqual(before.spec, cluster.spec);
     const { replicas, readers } = applyDefaults(cluster).spec;
     const asked = replicas + readers.replicas;
     if (isNew || state === null) newMembers += Math.max(0, asked - (state?.members.length ?? 0));

@@ -36,6 +36,11 @@ suite('a file for a cluster that was scaled since', () => {
     assert.deepEqual(applied, { newMembers: 0, changed: [] });
   });
 
+  test('keeps its members when only a label is new', async (t) => {
+    const labeled = { ...demo(3), metadata: { name: 'demo', labels: { team: 'a' } } };
+    assert.deepEqual((await checkApplied(await scaled(t), [labeled])).changed, []);
+  });
+
   test('is applied when it says another number: more members are counted as new, fewer are not', async (t) => {
     const layout = await scaled(t);
     const seven = await checkApplied(layout, [demo(7)]);

@@ -76,3 +76,15 @@ test('it leaves a hibernated cluster alone, and adds another', async () => {
   assert.match(out, /Hibernated.*other: Ready/s);
   assert.match(await demo.ok('mysql', 'other', '--', '-e', 'SELECT 6 * 7'), /42/);
 });
+
+test('a new label does not undo a change to the spec, and can be removed with the next one', async () => {
+  const apply = async (spec, labels) => {
+    await demo.ok(
+      ...up({ ...cluster(spec), metadata: { name: 'demo', labels } }, cluster({}, 'other')),
+    );
+    const stored = JSON.parse((await demo.inProcess('status', 'demo', '-o', 'json')).out);
+    return [stored.spec.replicas, stored.metadata.labels?.team];
+  };
+  assert.deepEqual(await apply({ maintenance }, { team: 'b' }), [0, 'b']);
+  assert.deepEqual(await apply({ replicas: 0 }, {}), [0, undefined]);
+});
