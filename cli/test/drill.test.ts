@@ -9,7 +9,7 @@ import { ApiError } from '@radondb/kube';
 import fc from 'fast-check';
 import { readOrigin } from '../src/drill/manifest.ts';
 import { requireFreeNames } from '../src/drill/preflight.ts';
-import { figuresOf, judge } from '../src/drill/report.ts';
+import { describeCluster, figuresOf, judge } from '../src/drill/report.ts';
 import { COPIED, planDrill } from '../src/drill/spec.ts';
 import { readClusterDocuments } from '../src/manifest-file.ts';
 
@@ -182,4 +182,15 @@ test('an outage is the longest time without a commit, even if it does not end', 
   const writes = [write(10), write(200, 'unknown'), write(410)];
   const outage = (untilMs) => figuresOf({ writes, fromMs: 0, untilMs, errors: 1 }).outageMs;
   assert.deepEqual([outage(420), outage(5_410)], [400, 5_000]);
+});
+
+test('the first row warns about placement and memory', () => {
+  const conditions = ['Ready', 'SharedNode', 'SharedZone', 'MemoryLow'].map((type, at) => ({
+    type,
+    message: `${at}.`,
+  }));
+  assert.equal(
+    describeCluster({ status: { members: [{}, {}], mysqlVersion: '9.7', conditions } }),
+    '2 members of MySQL 9.7. SharedNode: 1. SharedZone: 2. MemoryLow: 3.',
+  );
 });

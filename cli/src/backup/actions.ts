@@ -36,7 +36,11 @@ export interface Call {
 export async function createBackup(
   call: Call,
   cluster: string,
-  options: { readonly name?: string; readonly verify: boolean },
+  options: {
+    readonly name?: string;
+    readonly verify: boolean;
+    readonly labels?: Record<string, string>;
+  },
 ): Promise<string> {
   const { access, terminal, waitMs } = call;
   if ((await getCluster(access, cluster)).spec.backup === undefined) {
@@ -45,11 +49,11 @@ export async function createBackup(
       : 'set spec.backup.store';
     throw new NotDoneError(`${cluster} has no backup store: ${how}`);
   }
-  const { name = `${cluster}-${timeInName(new Date())}`, verify } = options;
+  const { name = `${cluster}-${timeInName(new Date())}`, verify, labels } = options;
   const object = {
     apiVersion: API_VERSION,
     kind: BACKUP_KIND,
-    metadata: { name, namespace: access.namespace },
+    metadata: { name, namespace: access.namespace, ...(labels && { labels }) },
     spec: { clusterRef: { name: cluster }, verify },
   };
   try {

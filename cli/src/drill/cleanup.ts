@@ -1,5 +1,12 @@
 /** Removes what a drill has made. The scratch cluster is the only record of that, so it goes last. */
-import { CLUSTER_LABEL, DRILL_LABEL, PROXY_OF_LABEL, recordOf, textOf } from '@radondb/api';
+import {
+  CLUSTER_LABEL,
+  DRILL_LABEL,
+  drillFolder,
+  PROXY_OF_LABEL,
+  recordOf,
+  textOf,
+} from '@radondb/api';
 import { BACKUP_OF_LABEL, storePathOf } from '@radondb/api/v1';
 import { isConflict, isNotFound, type KubeObject, type Resource, unless } from '@radondb/kube';
 import {
@@ -30,9 +37,15 @@ export function clusterOf({ metadata: { labels = {} }, spec }: KubeObject): stri
 
 /**
  * @param id null removes the clusters of any earlier drill with this manifest
+ * @param folder the folder in the store, if this process has created a cluster that has one
  * @returns what to tell the user. @throws NotDoneError that says what is left
  */
-export async function cleanUp(call: Call, plan: Plan, id: string | null): Promise<string> {
+export async function cleanUp(
+  call: Call,
+  plan: Plan,
+  id: string | null,
+  folder?: string,
+): Promise<string> {
   const { access } = call;
   const removed: string[] = [];
   const problems: string[] = [];
@@ -43,6 +56,10 @@ export async function cleanUp(call: Call, plan: Plan, id: string | null): Promis
         call,
         async () => (await getIfExists(access, MYSQL_CLUSTERS, name)) ?? null,
       );
+      if (cluster === null && name === plan.name) {
+        const left = (await removeBackups(access, name, id, removed)) ?? folder;
+        if (left) problems.push(leftInStore(left, `${name} was deleted before the cleanup.`));
+      }
       const label = cluster?.metadata.labels?.[DRILL_LABEL];
       if (cluster === null || label === undefined || label !== (id ?? label)) continue;
       for (const { spec } of await partsOf(access, CLAIMS, name))
@@ -62,6 +79,28 @@ export async function cleanUp(call: Call, plan: Plan, id: string | null): Promis
   return message || 'There is nothing to remove.';
 }
 
+/** A Backup has no owner, so it outlives a cluster that was deleted by hand. @returns its folder */
+async function removeBackups(
+  access: KubeAccess,
+  name: string,
+  id: string | null,
+  removed: string[],
+): Promise<string | undefined> {
+  let folder: string | undefined;
+  for (const backup of await partsOf(access, BACKUPS, name)) {
+    const label = backup.metadata.labels?.[DRILL_LABEL];
+    if (label === undefined || label !== (id ?? label)) continue;
+    await remove(access, BACKUPS, backup);
+    removed.push(`the Backup ${backup.metadata.name}`);
+    folder = storePathOf(recordOf(recordOf(backup['status'])['store'])) || drillFolder(label);
+  }
+  return folder;
+}
+
+function leftInStore(folder: string, why: string): string {
+  return `Delete ${folder}/ from the backup store if it exists. ${why}`;
+}
+
 /** @returns what could not be deleted from the store */
 async function removeCluster(
   call: Call,
@@ -74,16 +113,14 @@ async function removeCluster(
   const store = cluster.spec.backup?.store;
   const problems: string[] = [];
   const leave = (error: unknown): null => {
-    problems.push(
-      `Delete ${storePathOf(store ?? {})}/ from the backup store if it exists. ${messageOf(error)}`,
-    );
+    problems.push(leftInStore(storePathOf(store ?? {}), messageOf(error)));
     return null;
   };
   const pods = await partsOf(access, PODS, name);
   const hasRun =
     Boolean(cluster.status?.epoch) ||
     pods.some(({ status }) => recordOf(status)['phase'] === 'Running');
-  const writer = store && hasRun ? await startWriter(call, cluster).catch(leave) : null;
+  const set = await getIfExists(access, STATEFUL_SETS, name);
   // The store is emptied after the last upload, but while the ServiceAccount still exists.
   await until(call, () =>
     mergePatch(access, MYSQL_CLUSTERS, name, { spec: { paused: true } }).then(() => null),
@@ -97,6 +134,7 @@ async function removeCluster(
       }
     return waitingFor(left);
   });
+  const writer = store && hasRun ? await startWriter(call, cluster, set).catch(leave) : null;
   if (store && writer) await ask(access, writer, 'purge', { store, id }).catch(leave);
   await until(call, async () => {
     await remove(access, MYSQL_CLUSTERS, object);

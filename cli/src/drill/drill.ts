@@ -1,13 +1,16 @@
 /** Runs the steps under load, and checks every member after each. */
 import type { DrillLoad } from '@radondb/api';
+import { storePathOf } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
 import type { Attempt } from '@radondb/mysql/checker';
 import { messageOf } from '@radondb/runtime';
+import { NotDoneError } from '../exit-codes.ts';
 import { kubeLogin } from '../kube/login.ts';
 import type { Call } from '../restore/follow.ts';
 import { count } from '../transfer/progress.ts';
 import { readMembers, troubles, untilReady } from './members.ts';
-import { figuresOf, judge, type StepResult, UNMEASURED } from './report.ts';
+import type { Usable } from './preflight.ts';
+import { describeCluster, figuresOf, judge, type StepResult, UNMEASURED } from './report.ts';
 import { createScratch, STEPS, type Stage, type Step } from './steps.ts';
 import { until } from './wait.ts';
 import { ask, startWriter } from './writer.ts';
@@ -17,7 +20,7 @@ const INTERRUPTED = 'The drill was interrupted.';
 /** The advice of other commands after a timeout. It is wrong here, because the cluster is removed. */
 const FOLLOW_IT = / (It continues; follow|Follow) it with.*|; to withdraw it.*/;
 
-export interface Setup extends Pick<Stage, 'call' | 'plan' | 'whyNoBackup'> {
+export interface Setup extends Usable, Pick<Stage, 'call' | 'whyNoBackup'> {
   /** The endpoint of a local cluster. */
   readonly address?: () => Promise<NonNullable<DrillLoad['address']>>;
 }
@@ -36,9 +39,10 @@ export async function record(
   try {
     row.message = await work(row);
   } catch (error) {
-    if (access.call.signal.aborted) return skipped(step, INTERRUPTED);
+    const { aborted, reason } = access.call.signal;
+    if (aborted && !(reason instanceof NotDoneError)) return skipped(step, INTERRUPTED);
     row.result = 'failed';
-    row.message = messageOf(error).trim();
+    row.message = messageOf(aborted ? reason : error).trim();
   }
   return { ...row, seconds: Math.round((performance.now() - beganMs) / 1_000) };
 }
@@ -53,6 +57,8 @@ function lateSteps({ spec }: Stage['plan']): readonly string[] {
 }
 
 export class Drill {
+  /** The folder in the backup store, once the scratch cluster may have written to it. */
+  folder: string | undefined;
   readonly #setup: Setup;
   /** The writes of each step. */
   readonly #writes = new Map<string, readonly Attempt[]>();
@@ -65,13 +71,21 @@ export class Drill {
   }
 
   async run(): Promise<readonly StepResult[]> {
-    const { call, plan } = this.#setup;
+    const { call, plan, missing } = this.#setup;
     const rows = [await record(call, 'create', () => this.#explained(plan.name, this.#create()))];
     for (const step of STEPS) {
       const stage = this.#ready;
-      const failed = rows.findLast(({ result }) => result === 'failed')?.step;
+      const failed = rows.findLast((it) => it.result === 'failed' && !missing[it.step])?.step;
       const why = call.access.call.signal.aborted ? INTERRUPTED : stage && step.whyNot?.(stage);
-      if (why || stage === null) rows.push(skipped(step.name, why ?? `The step ${failed} failed.`));
+      const message = missing[step.name];
+      // A manifest for Kubernetes is expected to lack its Secrets on one machine.
+      if (message)
+        rows.push({
+          ...skipped(step.name, message),
+          result: call.access.isBox ? 'skipped' : 'failed',
+        });
+      else if (why || stage === null)
+        rows.push(skipped(step.name, why ?? `The step ${failed} failed.`));
       else rows.push(await record(call, step.name, (row) => this.#play(step, stage, row)));
     }
     return rows;
@@ -80,8 +94,10 @@ export class Drill {
   async #create(): Promise<string> {
     const { call, plan } = this.#setup;
     await createScratch(call.access, plan, plan);
+    this.folder = plan.spec.backup && storePathOf(plan.spec.backup.store);
+    if (this.folder) call.terminal.err(`Backups go to ${this.folder}/ in the store.\n`);
     const cluster = await untilReady(call, plan.name);
-    const { endpoints, members = [], mysqlVersion } = cluster.status ?? {};
+    const { endpoints } = cluster.status ?? {};
     await until(call, async () => {
       const { ca, host } = await kubeLogin(call.access, plan.name, 'primary');
       return ca !== '' && (endpoints?.proxy ?? host).startsWith(host)
@@ -90,7 +106,7 @@ export class Drill {
     });
     const writer = await startWriter(call, cluster);
     this.#ready = { ...this.#setup, cluster, writer, checkedAtMs: 0 };
-    return `${count(members.length, 'member')} of MySQL ${mysqlVersion}.`;
+    return describeCluster(cluster);
   }
 
   async #play(

@@ -31,7 +31,7 @@ import { describeRight, RIGHTS } from '../kube/rights.ts';
 import { clusterOf } from './cleanup.ts';
 import type { Plan } from './spec.ts';
 
-const KINDS = [CLAIMS, PODS, BACKUPS, BACKUP_SCHEDULES, RESTORES, MYSQL_USERS, MYSQL_DATABASES];
+const KINDS = [BACKUPS, CLAIMS, PODS, BACKUP_SCHEDULES, RESTORES, MYSQL_USERS, MYSQL_DATABASES];
 const SECRET_NAMES = [
   authoritySecretName,
   credentialsSecretName,
@@ -77,16 +77,24 @@ export async function requireFreeNames(access: KubeAccess, plan: Plan): Promise<
   }
 }
 
-/** Why the scratch cluster cannot have backups, or null. */
-export async function whyNoBackup(
-  access: KubeAccess,
-  { spec: { backup } }: Plan,
-): Promise<string | null> {
-  if (backup === undefined) return 'The manifest has no spec.backup.';
+export interface Usable {
+  readonly plan: Plan;
+  /** By step, which of the objects that it needs does not exist. */
+  readonly missing: Readonly<Record<string, string>>;
+}
+
+/** Leaves out the backup settings that name a missing object, so that the other steps can run. */
+export async function withoutMissing(access: KubeAccess, whole: Plan): Promise<Usable> {
+  const plan = structuredClone(whole);
+  const { backup } = plan.spec;
+  const missing: Record<string, string> = {};
   for (const { kind, name, field } of referencesIn(MYSQL_CLUSTER_KIND, { backup })) {
     if (access.isBox && name === LOCAL_STORE_CLAIM) continue;
     if ((await getIfExists(access, kind === 'Secret' ? SECRETS : CLAIMS, name)) === undefined)
-      return `The ${kind} ${name} of ${field} does not exist in namespace ${access.namespace}.`;
+      missing[field.endsWith('.identitySecret') ? 'restore' : 'backup'] ??=
+        `The ${kind} ${name} of ${field} does not exist in namespace ${access.namespace}.`;
   }
-  return null;
+  if (missing['restore']) delete backup?.encryption?.identitySecret;
+  if (missing['backup']) delete plan.spec.backup;
+  return { plan, missing };
 }

@@ -1,5 +1,5 @@
 /** Turns what the writer saw, and what the members hold, into the rows of the table. Pure. */
-import type { DrillHistory } from '@radondb/api';
+import type { DrillHistory, MysqlCluster } from '@radondb/api';
 import { type Attempt, checkSet, longestMs, outages, percentile } from '@radondb/mysql/checker';
 import { renderTable } from '../output/table.ts';
 import { count } from '../transfer/progress.ts';
@@ -29,6 +29,19 @@ export const UNMEASURED = Object.freeze({
   p50Ms: null,
   p99Ms: null,
 });
+
+/** The user cannot read these conditions after the cleanup. They are present only while true. */
+const WARNINGS = ['SharedNode', 'SharedZone', 'MemoryLow'];
+
+export function describeCluster({ status }: MysqlCluster): string {
+  const { members = [], mysqlVersion, conditions = [] } = status ?? {};
+  return [
+    `${count(members.length, 'member')} of MySQL ${mysqlVersion}.`,
+    ...conditions
+      .filter((it) => WARNINGS.includes(it.type))
+      .map((it) => `${it.type}: ${it.message}`),
+  ].join(' ');
+}
 
 export function figuresOf({ writes, fromMs, untilMs, errors }: DrillHistory): Partial<StepResult> {
   const acknowledged = writes.filter(({ outcome }) => outcome === 'ok');

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { DrillLoad } from '@radondb/api';
 import { localName } from '@radondb/box';
 import { type Context, layoutOf } from '../context.ts';
-import { EXIT, ExitError } from '../exit-codes.ts';
+import { EXIT, ExitError, NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { isKube, type KubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
@@ -12,8 +12,10 @@ import { onStopSignals } from '../up/stop-signals.ts';
 import { cleanUp } from './cleanup.ts';
 import { Drill, record } from './drill.ts';
 import { readOrigin } from './manifest.ts';
-import { requireFreeNames, requireRights, whyNoBackup } from './preflight.ts';
+import { requireFreeNames, requireRights, withoutMissing } from './preflight.ts';
+import { requireRoom, watchingQuota } from './quota.ts';
 import { renderSteps } from './report.ts';
+import { requireUnselected } from './selectors.ts';
 import { type Plan, planDrill } from './spec.ts';
 
 /** A short `--timeout` must not cut the cleanup short. */
@@ -55,8 +57,8 @@ export async function runDrill(
     );
     const call = { access, terminal, waitMs: Math.max(options.timeout, LEAST_CLEANUP_MS) };
     const steps = [
-      ...((await drill?.run()) ?? []),
-      await record(call, 'cleanup', () => cleanUp(call, plan, drill && plan.id)),
+      ...(drill ? await watchingQuota(access, plan, stop, () => drill.run()) : []),
+      await record(call, 'cleanup', () => cleanUp(call, plan, drill && plan.id, drill?.folder)),
     ];
     release();
     const passed = !stop.signal.aborted && steps.every(({ result }) => result !== 'failed');
@@ -70,7 +72,8 @@ export async function runDrill(
     terminal.out(
       `${options.output === 'json' ? JSON.stringify(report, null, 2) : renderSteps(steps)}\n`,
     );
-    if (!passed) throw new ExitError(stop.signal.aborted ? EXIT.interrupted : EXIT.failed);
+    const isInterrupted = stop.signal.aborted && !(stop.signal.reason instanceof NotDoneError);
+    if (!passed) throw new ExitError(isInterrupted ? EXIT.interrupted : EXIT.failed);
   });
 }
 
@@ -78,17 +81,21 @@ async function prepare(
   context: Context,
   options: DrillOptions,
   access: KubeAccess,
-  plan: Plan,
+  whole: Plan,
 ): Promise<Drill> {
   const { terminal } = context;
   const { namespace, isBox } = access;
   if (!isBox) await requireRights(access);
-  await requireFreeNames(access, plan);
-  const why = await whyNoBackup(access, plan);
+  await requireFreeNames(access, whole);
+  const { plan, missing } = await withoutMissing(access, whole);
+  if (!isBox) {
+    await requireUnselected(access, plan);
+    await requireRoom(access, plan);
+  }
+  const why = plan.spec.backup ? null : (missing['backup'] ?? 'The manifest has no spec.backup.');
   terminal.err(`Creating the scratch cluster ${plan.name} in namespace ${namespace}.\n`);
   if (plan.notCopied.length > 0) terminal.err(`Not copied: ${plan.notCopied.join(', ')}.\n`);
-  if (why !== null) terminal.err(`The backup and the restore will be skipped. ${why}\n`);
-  const { backup: _unusable, ...spec } = plan.spec;
+  if (why !== null) terminal.err(`The backup and the restore cannot run. ${why}\n`);
   const address = async (): Promise<NonNullable<DrillLoad['address']>> => {
     const name = localName({ namespace, name: plan.name });
     const { host, port } = await readLogin(layoutOf(context, options), name, 'primary');
@@ -96,7 +103,8 @@ async function prepare(
   };
   return new Drill({
     call: { access, terminal, waitMs: options.timeout },
-    plan: why === null ? plan : { ...plan, spec },
+    plan,
+    missing,
     whyNoBackup: why,
     ...(isBox && { address }),
   });

@@ -69,7 +69,8 @@ export const STEPS: readonly Step[] = [
     name: 'backup',
     whyNot: ({ whyNoBackup }) => whyNoBackup,
     // The restore verifies it.
-    act: ({ call, plan }) => createBackup(call, plan.name, { verify: false }),
+    act: ({ call, plan }) =>
+      createBackup(call, plan.name, { verify: false, labels: { [DRILL_LABEL]: plan.id } }),
   },
   {
     name: 'restore',

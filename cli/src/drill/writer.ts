@@ -14,7 +14,7 @@ import { storeLabels } from '@radondb/api/v1';
 import type { KubeObject, ObjectToWrite } from '@radondb/kube';
 import { PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { responseOf } from '@radondb/runtime/http';
-import { NotDoneError } from '../exit-codes.ts';
+import { ConnectionError, NotDoneError } from '../exit-codes.ts';
 import { getIfExists } from '../kube/agent.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';
@@ -28,8 +28,21 @@ const LOGIN = '/etc/radondb/login';
 /** The exit code of `worker.mjs` for a program that it does not have. */
 const UNKNOWN_WORKER = 64;
 
-/** Creates the pod unless it runs already, and waits until it answers. */
-export async function startWriter(call: Call, cluster: MysqlCluster): Promise<KubeObject> {
+export const EXCEEDED_QUOTA = 'exceeded quota';
+export const WRITER_RESOURCES = {
+  requests: { cpu: '100m', memory: '256Mi' },
+  limits: { cpu: '1', memory: '512Mi' },
+};
+
+/**
+ * Creates the pod unless it runs already, and waits until it answers.
+ * @param deleted the StatefulSet, if it has just been deleted
+ */
+export async function startWriter(
+  call: Call,
+  cluster: MysqlCluster,
+  deleted?: KubeObject,
+): Promise<KubeObject> {
   const { access } = call;
   const { client, namespace } = access;
   const name = `${cluster.metadata.name}-writer`;
@@ -38,16 +51,21 @@ export async function startWriter(call: Call, cluster: MysqlCluster): Promise<Ku
     const pod = await getIfExists(access, PODS, name);
     const starting = `Waiting for the pod ${name}.`;
     if (pod === undefined) {
-      const set = await client.get(
-        STATEFUL_SETS,
-        { namespace, name: cluster.metadata.name },
-        access.call,
-      );
+      const set =
+        deleted ??
+        (await client.get(STATEFUL_SETS, { namespace, name: cluster.metadata.name }, access.call));
       const member = (set['spec'] as V1StatefulSetSpec).template.spec as V1PodSpec;
-      await client.create(PODS, writerPod(name, cluster, member), {
-        ...access.call,
-        fieldManager: FIELD_MANAGER,
-      });
+      await client
+        .create(PODS, writerPod(name, cluster, member), {
+          ...access.call,
+          fieldManager: FIELD_MANAGER,
+        })
+        .catch((cause: Error) => {
+          // A quota counts deleted pods for a moment longer, and `until` retries this kind of error.
+          throw deleted && cause.message.includes(EXCEEDED_QUOTA)
+            ? new ConnectionError(cause.message, { cause })
+            : cause;
+        });
       isNew = true;
       return starting;
     }
@@ -86,10 +104,7 @@ function writerPod(name: string, cluster: MysqlCluster, member: V1PodSpec): Obje
       ...ofStore(env),
     ],
     volumeMounts: [{ name: 'login', mountPath: LOGIN, readOnly: true }, ...ofStore(volumeMounts)],
-    resources: {
-      requests: { cpu: '100m', memory: '256Mi' },
-      limits: { cpu: '1', memory: '512Mi' },
-    },
+    resources: WRITER_RESOURCES,
     terminationMessagePolicy: 'FallbackToLogsOnError',
   };
   return {

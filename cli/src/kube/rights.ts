@@ -84,7 +84,10 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
     // The webhook requires `update` of whoever restores from another cluster.
     core('persistentvolumeclaims', ['get', 'list', 'update', 'delete']),
     core('secrets', ['get']),
-    optional(EVENTS),
+    core('services', ['list']),
+    { group: 'policy', resource: 'poddisruptionbudgets', verbs: ['list'] },
+    EVENTS,
+    optional(core('resourcequotas', ['list'])),
     optional({ ...core('persistentvolumes', ['get']), clusterWide: true }),
   ],
   undo: [...CONNECT, core('pods', ['get'])],

@@ -34,6 +34,7 @@ export const DRILL_SCENARIOS: readonly Scenario[] = [
     name: 'drill that cannot start, and one that is interrupted',
     act: (stage) =>
       leavingNothing(stage, async (start, keys) => {
+        await stopsAtQuota(stage, start);
         const stuck = await (await start({ 'pod.nodeSelector': { disk: 'none' } }, '15s')).ends(1);
         stage.say(`\n${stuck.table}`);
         assert.deepEqual(stuck.failed, ['create']);
@@ -42,6 +43,10 @@ export const DRILL_SCENARIOS: readonly Scenario[] = [
         await drill.reaches('backup');
         const isUploading = async () => (await keys()).some((key) => key.endsWith('started.json'));
         await untilTrue('the backup has started', stage.signal, isUploading, 240_000);
+        const { mysql } = stage;
+        assert.match(await mysql.kubectl(['get', 'mybk', '-l', 'radondb.com/drill']), /demo-drill/);
+        // The cleanup must then start a writer after the members are gone.
+        await mysql.kubectl(['delete', 'pod', 'demo-drill-writer', '--wait=false']);
         drill.child.kill('SIGINT');
         const { failed, table } = await drill.ends(130);
         stage.say(`\n${table}`);
@@ -52,6 +57,21 @@ export const DRILL_SCENARIOS: readonly Scenario[] = [
 ];
 
 type Start = (changes?: object, timeout?: string) => Promise<ReturnType<typeof startDrill>>;
+
+/** This user cannot read quotas, so the drill learns of this one from an event. */
+async function stopsAtQuota({ mysql, say }: Stage, start: Start): Promise<void> {
+  await mysql.kubectl(['create', 'quota', 'full', '--hard=pods=1']);
+  try {
+    const status = JSON.stringify({ status: { hard: { pods: '1' }, used: { pods: '3' } } });
+    await mysql.kubectl(['patch', 'quota', 'full', '--subresource=status', '-p', status]);
+    const { rows, table, failed } = await (await start({}, '1m')).ends(1);
+    say(`\n${table}`);
+    assert.deepEqual(failed, ['create']);
+    assert.match(rows.create.message, /^(?!Not finished).*exceeded quota: full/);
+  } finally {
+    await mysql.kubectl(['delete', 'quota', 'full']);
+  }
+}
 
 /** Afterwards, the namespace, the live cluster and the bucket must be as they were. */
 async function leavingNothing(
@@ -82,7 +102,9 @@ async function leavingNothing(
     for (const name of ['demo', 'demo-drill'])
       await store.put(`${mysql.namespace}/${name}/earlier/backups/kept`, Buffer.from(name));
     const [known, before] = [await objects(), [await keys(), await live()]];
+    const isClean = async () => (await objects()).every((it) => known.includes(it));
     await work(async (changes = {}, timeout = '5m') => {
+      await untilTrue('the objects of the last drill are gone', signal, isClean, 60_000);
       const documents = parseAllDocuments(await readFile(SAMPLE, 'utf8'));
       const spec = {
         'mysql.resources': {
@@ -103,7 +125,6 @@ async function leavingNothing(
       const place = ['--kubeconfig', kubeconfig, '-n', mysql.namespace];
       return startDrill(['-f', file, '--timeout', timeout, ...place], signal);
     }, keys);
-    const isClean = async () => (await objects()).every((it) => known.includes(it));
     await untilTrue('the objects of the drill are gone', signal, isClean, 60_000);
     assert.deepEqual([await keys(), await live()], before);
   } finally {

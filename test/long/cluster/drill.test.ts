@@ -118,6 +118,8 @@ describe('a local drill', () => {
     await drill.reaches('throughput');
     drill.child.kill('SIGKILL');
     assert.match((await demo.inProcess('drill', '-f', file)).err, /another drill.*--cleanup/);
+    // The cleanup must then start a writer after the members are gone.
+    await (await kubectlOf(demo))('delete', 'pod', 'shop-drill-writer');
     await start(t, file, '--cleanup').ends(0);
     await nothingIsLeft();
   });
