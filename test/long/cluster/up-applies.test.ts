@@ -86,5 +86,5 @@ test('a new label does not undo a change to the spec, and can be removed with th
     return [stored.spec.replicas, stored.metadata.labels?.team];
   };
   assert.deepEqual(await apply({ maintenance }, { team: 'b' }), [0, 'b']);
-  assert.deepEqual(await apply({ replicas: 0 }, {}), [0, undefined]);
+  assert.deepEqual(await apply({ paused: true }, {}), [1, undefined]);
 });
