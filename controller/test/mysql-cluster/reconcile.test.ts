@@ -188,3 +188,21 @@ test('what an admission webhook rewrites is applied once, and later changes stil
   world.nowMs += 300_000;
   assert.deepEqual(await applied(), []);
 });
+
+test('a StatefulSet whose claim template admission rewrites is not recreated periodically', async () => {
+  const world = new World();
+  const { apply } = world.client;
+  world.client.apply = (resource, object, options) => {
+    const admitted = structuredClone(object);
+    const [claim] = admitted.spec?.volumeClaimTemplates ?? [];
+    if (claim) claim.spec.resources.requests.storage = '77Gi';
+    return apply(resource, admitted, options);
+  };
+  const reconcile = aReconcile(world);
+  for (let turn = 0; turn < 10; turn += 1) {
+    await reconcile();
+    world.settle();
+    world.nowMs += 300_000;
+  }
+  assert.equal(world.writes.filter((it) => it.includes('StatefulSet')).length, 1);
+});

@@ -18,7 +18,7 @@ import { NETWORK_POLICIES, PODS, SECRETS, SERVICES, STATEFUL_SETS } from '@radon
 import { messageOf } from '@radondb/runtime';
 import { renewCertificates } from '../../certificates/certificates.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
-import { admittedDigest } from './admitted.ts';
+import { admittedAs } from './admitted.ts';
 import { findForeign, findForeignClaim } from './foreign.ts';
 import { newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
@@ -277,7 +277,7 @@ async function write(
     });
     const key = objectKey(resource.kind, object.metadata.name);
     if (covers(stored, object)) deps.admitted?.delete(key);
-    else deps.admitted?.set(key, { digest: admittedDigest(stored), atMs: observation.nowMs });
+    else deps.admitted?.set(key, admittedAs(stored, object, observation.nowMs));
   } catch (error) {
     if (isRefusal(error)) {
       deps.record({

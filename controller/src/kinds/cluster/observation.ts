@@ -80,5 +80,5 @@ export function staying(
 
 export interface Admitted {
   readonly digest: string;
-  readonly atMs: number;
+  readonly untilMs: number;
 }

@@ -1,6 +1,5 @@
 /** Which objects differ from what they should be. Pure. */
 
-import { isDeepStrictEqual } from 'node:util';
 import {
   binlogServiceName,
   configMapName,
@@ -11,9 +10,8 @@ import {
 import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from './actions.ts';
-import { isApplied } from './admitted.ts';
+import { canBeApplied, isApplied } from './admitted.ts';
 import type { Observation } from './observation.ts';
-import { covers } from './resources/covers.ts';
 import type { ClusterModel, DesiredObject } from './resources/model.ts';
 import { desiredObjects } from './resources/objects.ts';
 import {
@@ -108,28 +106,6 @@ function actionFor({ resource, object }: DesiredObject, observation: Observation
     return { do: 'recreate-stateful-set', name, uid: found.metadata.uid };
   }
   return { do: 'apply', desired: { resource, object } };
-}
-
-/** The API server refuses every other change of a StatefulSet's spec. */
-const IMMUTABLE = [
-  'serviceName',
-  'podManagementPolicy',
-  'selector',
-  'volumeClaimTemplates',
-] as const;
-
-function canBeApplied(found: KubeObject, wanted: Readonly<Record<string, unknown>>): boolean {
-  const [is, should] = [recordOf(found['spec']), recordOf(wanted['spec'])];
-  return (
-    IMMUTABLE.every((field) => covers(is[field], should[field])) &&
-    isDeepStrictEqual(claimKeys(is), claimKeys(should))
-  );
-}
-
-/** `covers` does not notice a label or annotation that was removed from the claim template. */
-function claimKeys({ volumeClaimTemplates: claims }: Readonly<Record<string, unknown>>) {
-  const { labels, annotations } = recordOf(recordOf([claims].flat()[0])['metadata']);
-  return [labels, annotations].map((map) => new Set(Object.keys(recordOf(map))));
 }
 
 function isSeen(set: KubeObject, revision: string): boolean {

@@ -26,8 +26,6 @@ import { pauseAmong, planMysqlCluster } from './plan.ts';
 export const STATUS_MANAGER = 'radondb-controller-status';
 /** How often what changes all the time (GTIDs, lag) is written. Milliseconds. */
 const VOLATILE_EVERY_MS = 30_000;
-/** After this time, an object that admission rewrote is applied again, because the policy may have changed. */
-const ADMITTED_MS = 300_000;
 const SOON_MS = 1_000;
 
 export interface MysqlClusterDeps extends ObserveDeps {
@@ -71,7 +69,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     // Its objects go with it: they are owned by it. Nothing is left to do, so nothing of ours can hang.
     if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
     const known = [...(admittedOf.get(key) ?? [])];
-    const admitted = new Map(known.filter(([, it]) => deps.now() - it.atMs < ADMITTED_MS));
+    const admitted = new Map(known.filter(([, it]) => deps.now() < it.untilMs));
     admittedOf.set(key, admitted);
     const observation = { ...(await observe(deps, cluster, signal)), admitted };
     const plan = planMysqlCluster(observation);
