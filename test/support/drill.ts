@@ -13,6 +13,8 @@ export function startDrill(args: readonly string[], signal: AbortSignal) {
   child.stdout.on('data', (text) => (out += text));
   child.stderr.on('data', (text) => (err += text));
   const closed = once(child, 'close');
+  // The signal can abort before `ends` waits for this.
+  closed.catch(() => undefined);
   return {
     child,
     async reaches(step: string) {
