@@ -15,9 +15,10 @@ import type { Scenario, Stage } from '../scenario.ts';
 
 const WORK_CLAIM = 'persistentvolumeclaim/demo-backup-work';
 const WITHIN_MS = 240_000;
-/** A key pair that exists only for this test. */
-const RECIPIENT = 'age1928wkk303dt5n4r0ptnp5chgc5gavw3nz7ww8pspd8hjuhz35fcsp5guat';
-const IDENTITY = 'AGE-SECRET-KEY-1WVVNXCP3ES9ELUN4VWJ8Y5X9U7PFWHNPCU7XN3ALPMUEHY0JRJHQE563JX';
+/** A key pair that exists only for tests. */
+export const RECIPIENT = 'age1928wkk303dt5n4r0ptnp5chgc5gavw3nz7ww8pspd8hjuhz35fcsp5guat';
+export const IDENTITY =
+  'AGE-SECRET-KEY-1WVVNXCP3ES9ELUN4VWJ8Y5X9U7PFWHNPCU7XN3ALPMUEHY0JRJHQE563JX';
 
 export const BACKUP_SCENARIOS: readonly Scenario[] = [
   {

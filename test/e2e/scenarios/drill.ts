@@ -11,6 +11,7 @@ import { HOST_ADDRESS } from '../../nodes/places.ts';
 import { startDrill } from '../../support/drill.ts';
 import { startMinio } from '../../support/minio.ts';
 import type { Scenario, Stage } from '../scenario.ts';
+import { IDENTITY, RECIPIENT } from './backup.ts';
 
 const SAMPLE = join(import.meta.dirname, '../../../manifests/samples/production.yaml');
 const KINDS = 'myc,mybk,mybs,myu,myd,all,pvc,secret,cm,sa,role,rolebinding,pdb,netpol';
@@ -114,6 +115,7 @@ async function leavingNothing(
         'storage.size': '2Gi',
         'backup.store.s3.bucket': minio.bucket,
         'backup.store.s3.endpoint': minio.endpoint,
+        'backup.encryption': { recipients: [RECIPIENT], identitySecret: 'shop-backup-key' },
         networkPolicy: { clients: [{ podSelector: { matchLabels: { app: 'shop' } } }] },
         ...changes,
       };
@@ -133,7 +135,7 @@ async function leavingNothing(
   }
 }
 
-/** Creates the Secret of the sample, and returns a kubeconfig with only the documented permissions. */
+/** Creates the Secrets of the sample, and returns a kubeconfig with only the documented permissions. */
 async function prepareUser({ nodes, mysql }: Stage, keys): Promise<string> {
   const { namespace } = mysql;
   const metadata = { name: 'driller', namespace };
@@ -150,6 +152,12 @@ async function prepareUser({ nodes, mysql }: Stage, keys): Promise<string> {
   };
   await applyTo(nodes.kubectl, join(nodes.folder, 'driller.json'), [
     { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'shop-s3', namespace }, stringData },
+    {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'shop-backup-key', namespace },
+      stringData: { identity: IDENTITY },
+    },
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
     { ...rbac, kind: 'Role', rules },
     {
