@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { issueLinkKeys } from '@radondb/box/sites';
 import { EMPTY_CLUSTER } from '../../agent/src/core/cluster-log.ts';
 import { Link } from '../../agent/src/links/link.ts';
+import { ensureLinkAccount } from '../../agent/src/mysqld/site-accounts.ts';
 import { eventually, NEVER } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';
 
@@ -119,9 +120,7 @@ export async function serveTunnels(east, west, primary, credentials) {
   const source = await west.link.openTunnel(WRITER);
   const { agent } = credentials;
   const admin = await primary.client(agent.user, agent.password);
-  await admin.query('SET sql_log_bin=0');
-  await admin.query('CREATE USER IF NOT EXISTS ? IDENTIFIED BY ?', [source.user, source.password]);
-  await admin.query('GRANT REPLICATION SLAVE, CONNECTION_ADMIN ON *.* TO ?', [source.user]);
+  await ensureLinkAccount({ execute: (sql) => admin.query(sql) }, source);
   const { unacknowledgedCommits } = await primary.server.sql.waits();
   east.member.end = {
     kind: 'gate',
