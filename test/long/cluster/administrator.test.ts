@@ -18,13 +18,16 @@ const password = 'A-password-1';
 
 describe('an administrator of a cluster', { skip: 'reason' in found && found.reason }, () => {
   let demo: DemoCluster;
+  let lastId = 1;
   async function run(user: string, sql: string, cluster = 'demo'): Promise<mysql.RowDataPacket[]> {
     const login = { ...(await demo.login(cluster)), user, password, multipleStatements: true };
     const session = await mysql.createConnection(login);
     return (await session.query<mysql.RowDataPacket[]>(sql).finally(() => session.destroy()))[0];
   }
   async function worksAsGranted(cluster = 'demo'): Promise<void> {
-    const write = async () => Boolean(await run('worker', 'REPLACE INTO t VALUES (2)', cluster));
+    // A statement that changes no row would succeed without any replica.
+    const insert = () => `INSERT INTO t VALUES (${++lastId})`;
+    const write = async () => Boolean(await run('worker', insert(), cluster));
     await demo.eventually('a write', write, { retry: true });
     await assert.rejects(run('worker', 'DELETE FROM mysql.func', cluster), { errno: 1142 });
   }
