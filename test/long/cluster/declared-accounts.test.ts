@@ -107,8 +107,10 @@ describe('declared accounts', { skip }, () => {
     await adopt(MYSQL_DATABASES, 'shop');
     await objects.deleteDatabase('shop');
     assert.match(await demo.sql('SELECT id FROM shop.t'), /7/);
-    const other = await objects.database('other', { name: 'shop', adopt: true });
+    const other = await objects.database('other', { name: 'shop' });
     assert.match(other.message, /was kept when default\/shop was deleted/);
+    await adopt(MYSQL_DATABASES, 'other');
+    assert.equal(await demo.sql('SELECT id FROM shop.t'), '7');
   });
 
   it('an existing account is adopted on request, and gets what is declared', async () => {
