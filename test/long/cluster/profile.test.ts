@@ -34,8 +34,10 @@ describe('a cluster with production settings and slow syncs', { skip }, () => {
     for (const { name, local } of status.members) {
       const admin = await adminOf(demo, name, local.mysqlAddress);
       t.after(() => admin.destroy());
-      for (const [variable, value] of Object.entries(wanted.mysql.config))
-        assert.equal(await answerOf(admin, `SELECT @@${variable}`), value, variable);
+      for (const [variable, value] of Object.entries(wanted.mysql.config)) {
+        const expected = typeof value === 'boolean' ? Number(value) : value;
+        assert.equal(await answerOf(admin, `SELECT @@${variable}`), expected, variable);
+      }
       t.diagnostic(`${name}: pool of ${await answerOf(admin, 'SELECT @@innodb_buffer_pool_size')}`);
       for (let turn = 0; turn < 10; turn += 1) {
         const startMs = performance.now();
