@@ -14,6 +14,7 @@ import type { PeerWatch } from './cluster/peer-watch.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';
 import type { AgentHandlers } from './http/agent-api.ts';
+import { ApiFailureError } from './http/api-failure.ts';
 import { checkBackup, offerDonor } from './member/backup-source.ts';
 import { type MemberContext, servingEpoch, staysReadOnly } from './member/context.ts';
 import { allowForceApply } from './member/force-apply.ts';
@@ -154,7 +155,7 @@ async function setMembers(
 }
 
 /** Any member accepts the request and forwards it to the primary. */
-async function switchover(
+export async function switchover(
   { context, member }: HandlerParts,
   request: SwitchoverRequest,
   caller: AbortSignal,
@@ -162,13 +163,24 @@ async function switchover(
   const { cluster, config, peers } = context;
   const signal = AbortSignal.any([caller, AbortSignal.timeout(request.timeoutMs)]);
   const primary = currentPrimaryship(cluster.state)?.primary;
-  if (primary !== undefined && primary !== config.member && cluster.state.phase === 'open')
+  try {
+    if (primary === undefined || primary === config.member || cluster.state.phase !== 'open')
+      return await member.switchover(request, signal);
     return await peers.switchover(primary, request, { signal }).catch((error: unknown) => {
       // The caller adds "refused" to the message itself.
       if (!(error instanceof PeerRefusedError) || error.code !== 'REFUSED') throw error;
       throw new SwitchoverRefusedError(`on ${primary}, ${error.explanation}`, error.details);
     });
-  return await member.switchover(request, signal);
+  } catch (error) {
+    const isLate =
+      error instanceof PeerRefusedError
+        ? error.code === 'TIMEOUT'
+        : signal.aborted && error === signal.reason;
+    if (!isLate) throw error;
+    // An election that has started cannot be canceled.
+    const message = `The switchover did not complete within ${request.timeoutMs} ms and may still complete. Check which member is the primary before you try again.`;
+    throw new ApiFailureError(504, 'TIMEOUT', message);
+  }
 }
 
 /** @throws NotPrimaryError unless this member is open for clients now */

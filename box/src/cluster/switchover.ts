@@ -53,6 +53,7 @@ function rank(peer: PeerEndpoint, preferred: string | null): number {
 
 function refusal(error: unknown): unknown {
   if (error instanceof PeerRefusedError) {
+    if (error.code === 'TIMEOUT') return new BoxFailedError(error.explanation, { cause: error });
     const unsaid = error.details.filter((it) => !error.message.includes(it));
     const details = unsaid.length === 0 ? '' : ` (${unsaid.join('; ')})`;
     return new BoxFailedError(`${error.message}${details}`, { cause: error });

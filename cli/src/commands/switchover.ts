@@ -34,7 +34,7 @@ export function switchoverCommand(context: Context): Command {
       .addOption(
         durationOption(
           '--timeout <duration>',
-          'wait this long for a warm buffer pool, then cancel the switchover if it takes longer than this',
+          'wait this long for a warm buffer pool, and then this long for the switchover',
           10_000,
         ),
       ),
