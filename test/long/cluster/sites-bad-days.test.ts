@@ -391,7 +391,8 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   it('keeps its data when the active site is created again, empty', async () => {
     await hasAllRows(west);
     await createEastAgain();
-    assert.match(await reports(west, 'NoActiveSite'), /Promote the one that has the data/);
+    for (const site of [west, east])
+      assert.match(await reports(site, 'NoActiveSite'), /Promote the one that has the data/);
     assert.deepEqual([await roleOf(west), await roleOf(east)], ['Standby', 'Standby']);
     await promote(west);
     await write(west);
