@@ -81,7 +81,8 @@ describe('a monitored cluster', { skip }, () => {
       // This is a label.
       .filter((it) => it !== 'mysql_cluster');
     // This cluster has no finding and no second site, and a local webhook serves no metrics.
-    const absent = /_(finding|site_|webhook_)/;
+    // Only a delayed reader exports its excess lag, which delayed-reader-lag.test.ts checks.
+    const absent = /_(finding|site_|webhook_|excess_lag_)/;
     const missing = read.filter((it) => !exported.includes(it) && !absent.test(it));
     assert.deepEqual(missing, []);
     assert.deepEqual(stack.received, []);
