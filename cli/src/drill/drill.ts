@@ -39,12 +39,17 @@ export async function record(
   try {
     row.message = await work(row);
   } catch (error) {
+    if (isInterrupted(access)) return skipped(step, INTERRUPTED);
     const { aborted, reason } = access.call.signal;
-    if (aborted && !(reason instanceof NotDoneError)) return skipped(step, INTERRUPTED);
     row.result = 'failed';
     row.message = messageOf(aborted ? reason : error).trim();
   }
   return { ...row, seconds: Math.round((performance.now() - beganMs) / 1_000) };
+}
+
+/** An exceeded quota also aborts the signal, but it counts as a failure. */
+function isInterrupted({ call: { signal } }: Call['access']): boolean {
+  return signal.aborted && !(signal.reason instanceof NotDoneError);
 }
 
 function skipped(step: string, message: string): StepResult {
@@ -76,7 +81,7 @@ export class Drill {
     for (const step of STEPS) {
       const stage = this.#ready;
       const failed = rows.findLast((it) => it.result === 'failed' && !missing[it.step])?.step;
-      const why = call.access.call.signal.aborted ? INTERRUPTED : stage && step.whyNot?.(stage);
+      const why = isInterrupted(call.access) ? INTERRUPTED : stage && step.whyNot?.(stage);
       const message = missing[step.name];
       // A manifest for Kubernetes is expected to lack its Secrets on one machine.
       if (message)
