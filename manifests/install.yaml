@@ -5778,6 +5778,9 @@ spec:
                       minimum: 30
                       maximum: 86400
                       description: Time for a switchover and a clean shutdown of MySQL. Defaults to 120.
+                    tcpKeepalive:
+                      type: boolean
+                      description: Sets two safe sysctls, so that an unreachable client loses its locks after a minute instead of two hours. Defaults to true in clusters created with 0.3.0 or later.
                     serviceAccountAnnotations:
                       type: object
                       maxProperties: 64

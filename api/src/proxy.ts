@@ -25,6 +25,7 @@ export const DISCONNECTION_CAUSES = Object.freeze({
   ReadOnly: 'they could still have written when the cluster became read-only',
   ServerUnavailable: 'their server lost its role or stopped responding',
   ServerConnectionLost: 'the connection to their server failed',
+  ClientUnreachable: 'their client stopped responding to TCP packets',
   HostRestriction: 'an account got a host restriction that excludes their address',
 });
 

@@ -10,3 +10,4 @@ export * from './route-table.ts';
 export * from './seeker.ts';
 export * from './session-sql.ts';
 export type { Termination } from './termination.ts';
+export * from './unreachable-clients.ts';

@@ -30,6 +30,7 @@ import type { Session } from './session.ts';
 import { capture, type Inspect } from './session-capture.ts';
 import { SessionLink } from './session-link.ts';
 import type { Connected } from './transfer.ts';
+import { clientOf, watchUnreachableClients } from './unreachable-clients.ts';
 
 export * from './options.ts';
 
@@ -112,12 +113,14 @@ class RoutedProxy implements TcpProxy {
         this.#server.on('error', (error) =>
           this.#warn('proxy cannot accept connections', { error }),
         );
+        const address = this.#server.address();
+        const bound = typeof address === 'object' && address ? address.port : port;
         this.#subscriptions = [
           this.#options.routes.subscribe((route) => this.#follow(route)),
           this.#options.hosts?.subscribe(() => this.#followHosts()),
+          watchUnreachableClients(bound, (clients) => this.#cutUnreachable(clients)),
         ];
-        const address = this.#server.address();
-        resolve({ host, port: typeof address === 'object' && address ? address.port : port });
+        resolve({ host, port: bound });
       });
     });
   }
@@ -171,6 +174,15 @@ class RoutedProxy implements TcpProxy {
     const { hosts } = this.#options;
     const address = plainAddress(client.remoteAddress);
     return approach(backend, address, hosts === undefined ? [] : hosts.patternsOn(backend.member));
+  }
+
+  #cutUnreachable(clients: ReadonlySet<string>): void {
+    for (const link of this.#links.keys()) {
+      if (!clients.has(clientOf(link.client))) continue;
+      this.#links.delete(link);
+      this.#disconnections.record('proxy', 'ClientUnreachable', 1);
+      link.cut();
+    }
   }
 
   #followHosts(): void {

@@ -29,6 +29,7 @@ import { DRIVER_SCENARIOS } from './scenarios/drivers.ts';
 import { HOST_SCENARIOS } from './scenarios/hosts.ts';
 import { LIMIT_SCENARIOS } from './scenarios/limits.ts';
 import { LOG_SCENARIOS } from './scenarios/logs.ts';
+import { LOST_CLIENT_SCENARIOS } from './scenarios/lost-clients.ts';
 import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
 import { MIGRATION_SCENARIOS } from './scenarios/migration.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
@@ -55,6 +56,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...DRIVER_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
+  ...LOST_CLIENT_SCENARIOS,
   ...STORAGE_SCENARIOS,
   ...CONTROL_PLANE_SCENARIOS,
   ...CHANGE_SCENARIOS,

@@ -3,7 +3,15 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { NEUTRAL_ADDRESS, RELAY_PORT } from '@radondb/api/proxy';
 import type { Backend, HostRestrictions } from '@radondb/proxy';
-import { DialGate, LISTENER, Link, PROXY_DEFAULTS, Seeker } from '@radondb/proxy';
+import {
+  clientOf,
+  DialGate,
+  LISTENER,
+  Link,
+  PROXY_DEFAULTS,
+  Seeker,
+  watchUnreachableClients,
+} from '@radondb/proxy';
 import {
   ER_HOST_NOT_PRIVILEGED,
   ER_SERVER_SHUTDOWN,
@@ -77,8 +85,12 @@ export async function startRelay(options: RelayOptions): Promise<{ close(): Prom
   const unsubscribe = hosts.subscribe(() => {
     if (hosts.admitting(NEUTRAL_ADDRESS)?.length) cutAll();
   });
+  const stopWatching = watchUnreachableClients(RELAY_PORT, (unreachable) => {
+    for (const client of clients) if (unreachable.has(clientOf(client))) reset(client);
+  });
   return {
     close: async () => {
+      stopWatching();
       unsubscribe();
       cutAll();
       await new Promise((resolve) => server.close(resolve));

@@ -12,6 +12,7 @@ import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
 import { shadowAccounts } from './shadow-accounts.ts';
 import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
+import { unreachableSessions } from './unreachable-sessions.ts';
 import { volumeUsage } from './volume-usage.ts';
 import { warmPool } from './warm-pool.ts';
 import { withdrawnSessions } from './withdrawn-sessions.ts';
@@ -23,6 +24,7 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   primaryKeys,
   emptiedTables,
   withdrawnSessions(),
+  unreachableSessions,
   shadowAccounts,
   reloadApplicationSecret,
   applicationPassword,

@@ -29,6 +29,8 @@ export interface VersionedDefaults {
   readonly plansForWorkers: boolean;
   /** Whether a MysqlDatabase without a collation is created with `collation_server`. */
   readonly inheritsCollation: boolean;
+  /** The default of `spec.pod.tcpKeepalive`. */
+  readonly tcpKeepalive: boolean;
   /** The default of `spec.monitoring.exporter.image`. */
   readonly exporterImage: string;
   /** The defaults of `spec.binlog`. */
@@ -45,6 +47,7 @@ const FIRST: VersionedDefaults = {
   platformDefaults: false,
   plansForWorkers: false,
   inheritsCollation: false,
+  tcpKeepalive: false,
   exporterImage: 'prom/mysqld-exporter:v0.18.0',
   binlog: { maxAge: '720h', maxVolumePercent: 100 },
 };
@@ -65,6 +68,7 @@ const SECOND: VersionedDefaults = {
   platformDefaults: true,
   plansForWorkers: false,
   inheritsCollation: false,
+  tcpKeepalive: false,
   exporterImage: FIRST.exporterImage,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
@@ -80,6 +84,7 @@ const FOURTH: VersionedDefaults = {
   ...THIRD,
   immediateOnCrash: true,
   inheritsCollation: true,
+  tcpKeepalive: true,
   exporterImage: DEFAULT_EXPORTER_IMAGE,
 };
 

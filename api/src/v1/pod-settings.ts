@@ -77,6 +77,12 @@ export const podSettingsSchema = Type.Object({
       description: 'Time for a switchover and a clean shutdown of MySQL. Defaults to 120.',
     }),
   ),
+  tcpKeepalive: Type.Optional(
+    Type.Boolean({
+      description:
+        'Sets two safe sysctls, so that an unreachable client loses its locks after a minute instead of two hours. Defaults to true in clusters created with 0.3.0 or later.',
+    }),
+  ),
   serviceAccountAnnotations: Type.Optional(
     textMap('annotations', 'Annotations for the ServiceAccount of the members and backup Jobs.'),
   ),

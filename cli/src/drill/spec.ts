@@ -49,7 +49,7 @@ export const COPIED: readonly string[] = Object.entries({
   '.backup.store.volume': 'claimName path',
   '.pod': `nodeSelector affinity tolerations topologySpreadConstraints imagePullSecrets
     imagePullPolicy securityContext env volumes volumeMounts initResources
-    terminationGracePeriodSeconds serviceAccountAnnotations`,
+    terminationGracePeriodSeconds tcpKeepalive serviceAccountAnnotations`,
 }).flatMap(([parent, fields]) => fields.split(/\s+/).map((field) => `spec${parent}.${field}`));
 
 export interface Plan {

@@ -97,6 +97,21 @@ suite('versioned defaults', () => {
     }
   });
 
+  test('only a new cluster shortens the TCP keepalive, unless the spec decides', async () => {
+    for (const [make, byDefault] of [
+      [aRunningCluster, true],
+      [anEarlierCluster, false],
+    ] as const) {
+      const world = await make();
+      const hasSysctls = () =>
+        'sysctls' in world.get(STATEFUL_SETS, 'demo').spec.template.spec.securityContext;
+      assert.equal(hasSysctls(), byDefault);
+      world.spec({ pod: { tcpKeepalive: !byDefault } });
+      await converge(world);
+      assert.equal(hasSysctls(), !byDefault);
+    }
+  });
+
   test('only a new cluster warms its replicas, and changing that restarts nothing', async () => {
     for (const [make, byDefault] of [
       [aRunningCluster, true],

@@ -62,7 +62,7 @@ export async function listSessions(session: WriteSession): Promise<readonly Clie
 /** KILL does not end the wait of a commit for its acknowledgement, so I1 holds. */
 export async function endSessions(
   session: WriteSession,
-  sessions: readonly ClientSession[],
+  sessions: readonly Pick<ClientSession, 'id'>[],
 ): Promise<void> {
   for (const { id } of sessions) {
     await session.execute(`KILL CONNECTION ${id}`).catch((error: unknown) => {

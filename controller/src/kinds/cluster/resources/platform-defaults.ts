@@ -1,4 +1,5 @@
 /** What new clusters get so that they fit service meshes, quotas and nodes without zone labels. */
+import type { V1PodSecurityContext } from '@kubernetes/client-node';
 import { versionedDefaults } from '@radondb/api';
 import type { ClusterModel, ContainerResources } from './model.ts';
 import { resourcesAsTexts } from './pod-settings.ts';
@@ -40,6 +41,20 @@ export function initResourcesOf(
 ): object | undefined {
   if (model.pod.initResources !== undefined) return resourcesAsTexts(model.pod.initResources);
   return isNew(model) && main.limits?.cpu !== undefined ? main : undefined;
+}
+
+/**
+ * mysqld enables TCP keepalive, but has no setting for its times. With these, the agent ends a
+ * session after 45 to 50 seconds of silence and reports it, before Linux would after 55.
+ */
+export function keepaliveSysctls({ pod, defaultsVersion }: ClusterModel): V1PodSecurityContext {
+  if (!(pod.tcpKeepalive ?? versionedDefaults(defaultsVersion).tcpKeepalive)) return {};
+  return {
+    sysctls: [
+      { name: 'net.ipv4.tcp_keepalive_time', value: '10' },
+      { name: 'net.ipv4.tcp_keepalive_intvl', value: '5' },
+    ],
+  };
 }
 
 /** The memory that mysqld is sized for. */

@@ -18,7 +18,12 @@ import { initSqlPodParts } from './init-sql.ts';
 import { linkPodParts } from './link.ts';
 import { RESTART_ANNOTATION, readerSelector, voterSelector } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources } from './model.ts';
-import { affinityOf, initResourcesOf, meshMetadata } from './platform-defaults.ts';
+import {
+  affinityOf,
+  initResourcesOf,
+  keepaliveSysctls,
+  meshMetadata,
+} from './platform-defaults.ts';
 import { podSecurity, withPodSettings } from './pod-settings.ts';
 import { storeAccess } from './store-access.ts';
 
@@ -126,7 +131,7 @@ function podSpec(model: ClusterModel, { resources, selector }: Part) {
     // Variables of every Service of the namespace would be in the environment, and one named after us misread.
     enableServiceLinks: false,
     terminationGracePeriodSeconds: pod.terminationGracePeriodSeconds ?? STOP_SECONDS,
-    securityContext: podSecurity(pod),
+    securityContext: { ...podSecurity(pod), ...keepaliveSysctls(model) },
     initContainers: [
       installer(model.operator.agentImage, initResourcesOf(model, withRequests(resources))),
     ],
