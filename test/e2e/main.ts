@@ -48,6 +48,7 @@ const SCENARIOS: readonly Scenario[] = [
   // First, so that their own cluster is gone before the shared one starts.
   ...TLS_SCENARIOS,
   ...PROXY_SCENARIOS,
+  ...LOST_CLIENT_SCENARIOS,
   ...LOG_SCENARIOS,
   ...HOST_SCENARIOS,
   ...BINLOG_SCENARIOS,
@@ -56,7 +57,6 @@ const SCENARIOS: readonly Scenario[] = [
   ...DRIVER_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
-  ...LOST_CLIENT_SCENARIOS,
   ...STORAGE_SCENARIOS,
   ...CONTROL_PLANE_SCENARIOS,
   ...CHANGE_SCENARIOS,

@@ -13,7 +13,7 @@ import { declare } from './hosts.ts';
 
 const ROLLED_WITHIN_MS = 360_000;
 /** The proxies have two seconds to learn of a new host restriction. */
-const HOSTS_KNOWN_AFTER_MS = 3_000;
+export const HOSTS_KNOWN_AFTER_MS = 3_000;
 const [WRITE_PORT, READ_PORT] = [3306, 3307];
 
 interface ProxyPod {
@@ -86,7 +86,7 @@ async function serviceOf({ mysql }: Stage) {
 }
 
 /** Waits until the Service selects exactly two pods, which are ready. */
-async function readyProxies(stage: Stage): Promise<ProxyPod[]> {
+export async function readyProxies(stage: Stage): Promise<ProxyPod[]> {
   const { selector, ports } = await serviceOf(stage);
   const labels = Object.entries(selector).map((pair) => pair.join('='));
   const get = ['get', 'pods', '-l', labels.join(','), '-o', 'json'];
