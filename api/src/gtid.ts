@@ -13,4 +13,4 @@ export {
 } from './gtid/algebra.ts';
 export { collectGtids, GtidSetBuilder, singleGtid } from './gtid/builder.ts';
 export { EMPTY_GTIDS, type Gtid, type GtidSet, GtidSyntaxError } from './gtid/set.ts';
-export { formatGtidSet, parseGtidSet } from './gtid/text.ts';
+export { abbreviateGtids, formatGtidSet, parseGtidSet } from './gtid/text.ts';

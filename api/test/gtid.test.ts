@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import {
+  abbreviateGtids,
   collectGtids,
   containsGtids,
   countGtids,
@@ -203,4 +204,24 @@ describe('GtidSetBuilder', () => {
     assert.equal(countGtids(builder.build()), 300_000);
     assert.ok(cpuSeconds() - started < 10);
   });
+});
+
+it('an abbreviated set has whole intervals, starts with the given server and counts the rest', () => {
+  fc.assert(
+    fc.property(someGtids, fc.integer({ min: 60, max: 250 }), (gtids, length) => {
+      const set = collectGtids(gtids);
+      const [, text, more = 0] = /^(\S*)(?: and (\d+) more)?$/.exec(
+        abbreviateGtids(set, length, B),
+      );
+      const shown = parseGtidSet(text);
+      assert.ok(text.length <= length && containsGtids(set, shown));
+      assert.ok(String(set).split(/[:,]/).includes(text.split(':').at(-1)));
+      assert.equal(countGtids(shown) + Number(more), countGtids(set));
+      assert.equal(
+        text.startsWith(B),
+        gtids.some(({ uuid }) => uuid === B),
+      );
+    }),
+    { seed: 1 },
+  );
 });

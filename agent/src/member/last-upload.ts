@@ -8,6 +8,7 @@ import {
   type ArchiveReport,
 } from '@radondb/api/agent-protocol';
 import {
+  abbreviateGtids,
   countGtids,
   type GtidSet,
   isEmptyGtids,
@@ -137,13 +138,14 @@ export class LastUpload {
   }
 
   #describe(missing: GtidSet | null, cause: string): string {
-    const cut = (text: string): string =>
-      text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH)}...` : text;
+    const why = cause.length > TEXT_LENGTH ? `${cause.slice(0, TEXT_LENGTH)}...` : cause;
+    // The transactions of this primary are the newest, and so the most likely to be missing.
+    const uuid = lastOpened(this.#context.cluster.state)?.uuid;
     const what =
       missing === null
         ? 'its last transactions'
-        : `${countGtids(missing)} transaction(s) (${cut(String(missing))})`;
-    return `The primary ${this.#context.config.member} has stopped, and the binlog archive may lack ${what}. The members' volumes have them, unless those were deleted with the cluster (reclaimPolicy: Delete). Cause: ${cut(cause)}`;
+        : `${countGtids(missing)} transaction(s) (${abbreviateGtids(missing, TEXT_LENGTH, uuid)})`;
+    return `The primary ${this.#context.config.member} has stopped, and the binlog archive may lack ${what}. The members' volumes have them, unless those were deleted with the cluster (reclaimPolicy: Delete). Cause: ${why}`;
   }
 
   /** For `radondb down`, and for the kubelet. */

@@ -1,8 +1,8 @@
 /** What blocks a migration, and what to do about it (I10). Pure. */
 import {
+  abbreviateGtids,
   countGtids,
   type Finding,
-  formatGtidSet,
   type GtidSet,
   isEmptyGtids,
   subtractGtids,
@@ -33,7 +33,7 @@ export function problemOfHistory(
   if (!isEmptyGtids(lacked))
     return {
       reason: 'SourceDiverged',
-      message: `The source lacks ${countGtids(lacked)} transaction(s) that this cluster has: ${shorten(formatGtidSet(lacked))}. Check that spec.bootstrap.migrate names the right server. If the source has lost them in a crash or a failover, ${START_AGAIN}.`,
+      message: `The source lacks ${countGtids(lacked)} transaction(s) that this cluster has: ${abbreviateGtids(lacked, MOST_CHARACTERS)}. Check that spec.bootstrap.migrate names the right server. If the source has lost them in a crash or a failover, ${START_AGAIN}.`,
     };
   const purged = subtractGtids(source.purged, after);
   if (!isEmptyGtids(purged))
@@ -68,7 +68,7 @@ export function findingOfUse(
   const source = `The source of the migration at ${address}`;
   const inUse = { type: 'SourceInUse', status: 'True' } as const;
   if (!isEmptyGtids(written)) {
-    const message = `${source} has taken writes since the cutover, and this cluster lacks them. The first are ${shorten(formatGtidSet(written))}. Stop its clients, make it read-only, and recover the writes from its binlog.`;
+    const message = `${source} has taken writes since the cutover, and this cluster lacks them. The first are ${abbreviateGtids(written, MOST_CHARACTERS)}. Stop its clients, make it read-only, and recover the writes from its binlog.`;
     return { ...inUse, reason: 'SourceWritten', message };
   }
   const message = `${source} is writable again, and this cluster would not get its writes. Stop whatever has reopened it, and run SET GLOBAL super_read_only=ON there.`;

@@ -1,3 +1,4 @@
+import { countGtids, gtidsOfUuid, subtractGtids } from './algebra.ts';
 import { GtidSetBuilder } from './builder.ts';
 import { type GtidSet, GtidSyntaxError, isTag, isUuid } from './set.ts';
 
@@ -27,6 +28,18 @@ export function parseGtidSet(text: string): GtidSet {
  */
 export function formatGtidSet(set: GtidSet): string {
   return set.toString();
+}
+
+/**
+ * Formats a set for a message, starting with `firstUuid`. Only the whole intervals that fit in
+ * `length` characters are listed, and the other transactions are counted.
+ */
+export function abbreviateGtids(set: GtidSet, length: number, firstUuid = ''): string {
+  const first = gtidsOfUuid(set, firstUuid);
+  const text = [first, subtractGtids(set, first)].map(String).filter(Boolean).join(',');
+  if (text.length <= length) return text;
+  const shown = /^.*:[\d-]+(?=[:,])/.exec(text.slice(0, length + 1))?.[0] ?? '';
+  return `${shown} and ${countGtids(subtractGtids(set, parseGtidSet(shown)))} more`;
 }
 
 function parseOneUuid(part: string, builder: GtidSetBuilder): void {

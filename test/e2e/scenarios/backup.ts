@@ -129,7 +129,7 @@ async function deleteWithoutStore(stage: Stage, cluster: DeployedCluster, minio:
   const isTold = async () => (await archiveWarnings(cluster)).length > 0;
   await untilTrue('an event names what is lost', stage.signal, isTold);
   const [warning] = await archiveWarnings(cluster);
-  const named = /transaction\(s\) \(([^)]+)\)/.exec(warning)?.[1] ?? '';
+  const named = /transaction\(s\) \(([^ )]+)/.exec(warning)?.[1] ?? '';
   assert.ok(containsGtids(parseGtidSet(named), parseGtidSet(String(gtid))), warning);
   stage.say(warning);
 }
