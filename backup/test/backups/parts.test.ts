@@ -123,10 +123,12 @@ test('an upload repeats the parts that the store has lost, and all of them for a
   const [job, copy, target] = [await aJob(t), await aKeptCopy(t), await aFolder(t)];
   const first = killedAt(job, 10);
   await assert.rejects(copy.upload(first), /killed/);
-  await rm(pathOf(job, first.store.parts[0]));
-  const second = killedAt(job, 2);
+  // The kill aborts the parts in transfer, which can include the first one.
+  const [lost] = (await readdir(pathOf(job))).filter((it) => it.startsWith('data-')).toSorted();
+  await rm(pathOf(job, lost));
+  const second = killedAt(job, Number(lost.split('-')[1]) + 1);
   await assert.rejects(copy.upload(second), /killed/);
-  assert.ok(second.store.parts.some((name) => name.startsWith(first.store.parts[0].slice(0, 10))));
+  assert.ok(second.store.parts.some((name) => name.startsWith(lost.slice(0, 10))));
   const identities = [await generateIdentity()];
   const manifest = await copy.upload(job, {
     recipients: [await identityToRecipient(identities[0])],
