@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { NO_STATE } from '@radondb/backup/archiver';
+import { LastUpload } from '../../src/member/last-upload.ts';
 import { UploadLimit } from '../../src/member/upload-limit.ts';
-import { elect, revoke } from '../core/builders.ts';
+import { elect, gtids, revoke, uuid } from '../core/builders.ts';
 import { aMember, OPEN_UNDER_A } from './fakes/a-member.ts';
 
 /** @param errors the error of each state that the archiver reports, by second */
@@ -63,3 +64,15 @@ for (const [what, lose] of Object.entries({
     await member.stop();
     assert.notEqual(server.state, 'up');
   });
+
+test('a failed last upload names the transactions of the primary first', async (t) => {
+  const { member, server, context } = await anArchivingPrimary(t);
+  const older = Array.from({ length: 20 }, (_, i) => `${i + 3}:1-10`);
+  server.executed = gtids(['1:1-9', '2:1-41', ...older].join(' '));
+  await member.stop();
+  const upload = new LastUpload(context, false);
+  // It fails because the configuration names no store.
+  await upload.run('');
+  const listed = `250 transaction\\(s\\) \\(${uuid(2)}:1-41,${uuid(1)}:1-9,.*:1-10 and 150 more\\)`;
+  assert.match(upload.report.problem.message, new RegExp(listed));
+});
