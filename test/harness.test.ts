@@ -24,6 +24,8 @@ test('the production settings win over a sample, and a test wins over them', () 
   assert.deepEqual(profile.over({ spec: own }).spec, profile.spec());
   assert.deepEqual(Object.keys(profile.spec()).sort(), ['ha', 'mysql', 'routing', 'tls']);
   assert.equal(new Profile({}, {}).spec(own), own);
+  const released = new Profile({ settings: 'production', lacksProxy: true });
+  assert.deepEqual(Object.keys(released.spec()).sort(), ['ha', 'mysql', 'tls']);
   assert.throws(() => new Profile({}, { RADONDB_TEST_SETTINGS: 'prod' }), /not prod/);
   assert.throws(() => new Profile({}, { RADONDB_TEST_SYNC_MS: '2ms' }), /must be a number/);
 });

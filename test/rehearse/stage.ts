@@ -6,6 +6,7 @@ import { generateIdentity, identityToRecipient } from 'age-encryption';
 import type { LoopbackNetwork } from '../chaos/network.ts';
 import type { Random } from '../checker/random.ts';
 import type { Json } from '../integration/controller/api-call.ts';
+import { DemoCluster } from '../support/radondb-command.ts';
 import { type Minio, startMinio } from '../support/minio.ts';
 import { holds, manifest, Site, until } from '../support/site.ts';
 import type { Consumer } from './consumer.ts';
@@ -73,7 +74,9 @@ export class Stage {
     const sites = (self, peer) => ({
       ...{ self, peer: { name: peer }, secretName: 'demo-link', active: 'east', term: 1 },
     });
-    const siteOf = (name, own) => new Site(name, { clusterName: 'demo', spec: own });
+    const profile = { lacksProxy: releasedRoot !== null };
+    const siteOf = (name, own) =>
+      new Site(name, { box: new DemoCluster({}, profile), clusterName: 'demo', spec: own });
     this.sites =
       this.setting.kind === 'sites'
         ? [

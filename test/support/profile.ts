@@ -19,6 +19,8 @@ export interface ProfileOptions {
   readonly syncMs?: number;
   /** Leaves out `tls`, for a test of unencrypted sessions. */
   readonly allowsPlaintext?: boolean;
+  /** Leaves out `routing`, for a release that has no proxy Deployment. */
+  readonly lacksProxy?: boolean;
 }
 
 const objectsIn = (file: string) =>
@@ -41,6 +43,7 @@ export class Profile {
   readonly settings: 'default' | 'production';
   readonly syncMs: number;
   readonly #allowsPlaintext: boolean;
+  readonly #lacksProxy: boolean;
   /** What a mysql2 client needs. It does not verify the CA, which many tests replace. */
   readonly client: { readonly ssl?: { readonly rejectUnauthorized: boolean } };
 
@@ -52,6 +55,7 @@ export class Profile {
     this.syncMs = options.syncMs ?? Number(env['RADONDB_TEST_SYNC_MS'] ?? 0);
     assert.ok(this.syncMs >= 0, 'RADONDB_TEST_SYNC_MS must be a number of milliseconds');
     this.#allowsPlaintext = options.allowsPlaintext === true;
+    this.#lacksProxy = options.lacksProxy === true;
     this.client =
       settings === 'production' && !this.#allowsPlaintext
         ? { ssl: { rejectUnauthorized: false } }
@@ -66,6 +70,7 @@ export class Profile {
   spec(own: object = {}, version = own.mysql?.version) {
     if (this.settings !== 'production') return own;
     const { tls, ...rest } = productionSpec(version);
+    if (this.#lacksProxy) delete rest.routing;
     return merged(this.#allowsPlaintext ? rest : { tls, ...rest }, own);
   }
 
