@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { restoreLayout } from '../../agent/src/mysqld/restored-folders.ts';
 import { processesOf } from '../chaos/process-check.ts';
-import { type Site, until } from '../support/site.ts';
+import { addressOf, type Site, until } from '../support/site.ts';
 
 /** For one site of at most five voters and one reader. Memory is anonymous memory. */
 const BOUNDS = {
@@ -64,7 +64,12 @@ export async function checkBounds(site: Site, peaks: Usage): Promise<void> {
 
 /** The redo log is allocated at the start. A memory limit makes it larger than its default of 100 MiB. */
 async function addedRedoMiB(site: Site): Promise<number> {
-  const read = () => site.session((it) => it.rows('SELECT @@innodb_redo_log_capacity AS bytes'));
+  const sql = 'SELECT @@innodb_redo_log_capacity AS bytes';
+  const read = async () => {
+    // The primary endpoint of a standby refuses connections.
+    const [{ local }] = (await site.status()).members;
+    return await site.session((it) => it.rows(sql), addressOf(local.mysqlAddress));
+  };
   const [{ bytes }] = await until('the size of the redo log is read', read);
   return Number(bytes) / 2 ** 20 - 100;
 }
