@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { containsGtids, EMPTY_GTIDS } from '@radondb/api';
+import { containsGtids, EMPTY_GTIDS, parseGtidSet, subtractGtids } from '@radondb/api';
 import { openStore } from '@radondb/backup/store';
 import type { Connection } from 'mysql2/promise';
 import { archiveGtids } from '../../backup/src/archiver/fill.ts';
@@ -29,6 +29,7 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
   let source: SandboxMember['source'];
   let client: Connection;
   let admin: Connection;
+  let standbyAdmin: Connection;
   let volumeDir: string;
   const seen = (member) => member.server.sql.observe();
   const caughtUp = async () => {
@@ -63,6 +64,7 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
     ({ source } = await serveTunnels(sites.east, sites.west, primary, credentials));
     await standby.server.sql.follow(source, { acknowledge: false });
     admin = await primary.client(credentials.agent.user, credentials.agent.password);
+    standbyAdmin = await standby.client(credentials.agent.user, credentials.agent.password);
     client = await primary.client(credentials.application.user, credentials.application.password);
     await client.query('USE shop');
     await client.query('CREATE TABLE t (id INT PRIMARY KEY, pad LONGBLOB)');
@@ -113,31 +115,70 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
     await caughtUp();
   });
 
-  it('catches up from the archive while the link is down, and then streams again', async () => {
-    const { link } = sites.west;
-    link.closeTunnel();
+  const writerNow = async () => ({ ...WRITER, uuid: (await seen(primary)).serverUuid, base: '' });
+  const applyArchive = async () =>
+    sites.west.link.applyArchive(await writerNow(), AbortSignal.timeout(60_000), standby.server.sql);
+  const cutLink = async () => {
+    sites.west.link.closeTunnel();
     await standby.server.sql.stopReceiver(DEADLINE_MS);
-    for (let id = 200; id < 220; id += 1) await client.query(`INSERT INTO t VALUES (${id}, NULL)`);
-    const { executed, serverUuid } = await seen(primary);
-    const writer = { ...WRITER, uuid: serverUuid, base: '' };
-    assert.equal(await link.applyArchive(writer, NEVER), false);
-    assert.match(link.report().archive.error, /no archive at shop\/sandbox\/east-id\//);
+  };
+  let archived = EMPTY_GTIDS;
+  async function catchUpAndStreamAgain(id) {
+    const { link } = sites.west;
+    const { executed } = await seen(primary);
     const target = {
       store: await openStore({ volume: {} }, { volumeDir }),
       timeline: 'shop/sandbox/east-id/',
       recipients: [],
-      writer,
+      writer: await writerNow(),
       member: 'primary',
       dataFolder: join(primary.directory, 'mysql'),
       signal: NEVER,
     };
-    await archiveGtids(target, { wanted: executed, purged: EMPTY_GTIDS });
-    assert.equal(await link.applyArchive(writer, NEVER), true, link.report().archive?.error);
+    await archiveGtids(target, { wanted: subtractGtids(executed, archived), purged: EMPTY_GTIDS });
+    archived = executed;
+    assert.equal(await applyArchive(), true, link.report().archive?.error);
     assert.deepEqual(link.report().archive, { applied: true });
     assert.equal(String((await seen(standby)).executed), String(executed));
+    assert.ok((await seen(standby)).applierRunning);
     await standby.server.sql.follow(await link.openTunnel(WRITER), { acknowledge: false });
-    await client.query('INSERT INTO t VALUES (220, NULL)');
+    await client.query(`INSERT INTO t VALUES (${id}, NULL)`);
     await caughtUp();
+    const checksum = async (session) => (await session.query('CHECKSUM TABLE shop.t'))[0];
+    assert.deepEqual(await checksum(standbyAdmin), await checksum(admin));
+  }
+
+  it('catches up from the archive while the link is down, and then streams again', async () => {
+    await cutLink();
+    for (let id = 200; id < 220; id += 1) await client.query(`INSERT INTO t VALUES (${id}, NULL)`);
+    assert.equal(await applyArchive(), false);
+    assert.match(sites.west.link.report().archive.error, /no archive at shop\/sandbox\/east-id\//);
+    await catchUpAndStreamAgain(220);
+  });
+
+  it('applies the archive without a second set of applier threads', async () => {
+    await cutLink();
+    await client.query('INSERT INTO t SELECT id + 1000, pad FROM t WHERE id BETWEEN 100 AND 105');
+    const sql = `SELECT CHANNEL_NAME AS name FROM performance_schema.replication_applier_status
+      WHERE SERVICE_STATE = 'ON'`;
+    const replays = async () => {
+      const names = (await standbyAdmin.query(sql))[0].map(({ name }) => name);
+      return names.includes('restore') && names;
+    };
+    const looking = eventually('the replay runs', replays);
+    const [running] = await Promise.all([looking, catchUpAndStreamAgain(221)]);
+    assert.deepEqual(running, ['restore']);
+  });
+
+  it('catches up from the archive when the link broke within a transaction', async () => {
+    const owns = async () => (await standbyAdmin.query('SELECT @@GLOBAL.gtid_owned AS it'))[0][0].it;
+    const commit = client.query('INSERT INTO t SELECT id + 2000, pad FROM t');
+    await eventually('the standby has begun the transaction', owns);
+    await cutLink();
+    await commit;
+    assert.ok(!containsGtids((await seen(standby)).retrieved, parseGtidSet((await owns()).split('#')[0])));
+    await client.query('INSERT INTO t VALUES (222, NULL)');
+    await catchUpAndStreamAgain(223);
   });
 
   it('never receives a commit that returned without an acknowledgement', async () => {
