@@ -6,10 +6,13 @@ import type {
   SiteToken,
   SiteWriter,
 } from '@radondb/api/agent-protocol';
-import type { ReplicaAccount, ReplicationSource } from './ports.ts';
+import type { MysqldSql, ReplicaAccount, ReplicationSource } from './ports.ts';
 
 /** Identifies a primaryship of the active site. */
 export type WriterId = Pick<SiteWriter, 'clusterId' | 'term' | 'epoch'>;
+
+/** The applier of the default replication channel. */
+export type Applier = Pick<MysqldSql, 'observe' | 'waitExecuted' | 'stopApplier' | 'startApplier'>;
 
 /** What a member needs from the link. The link makes no decision about roles or terms. */
 export interface SiteLink {
@@ -40,9 +43,10 @@ export interface SiteLink {
   /**
    * Applies archived binlogs that belong to the history of `writer`, and no others (D3). The lead
    * calls it with its receiver stopped. It leaves no replication channel behind when it settles.
+   * @param applier is stopped during the replay
    * @returns whether it applied anything
    */
-  applyArchive?(writer: SiteWriter, signal: AbortSignal): Promise<boolean>;
+  applyArchive?(writer: SiteWriter, signal: AbortSignal, applier: Applier): Promise<boolean>;
   /** A later primary of the active site that the last `applyArchive(after)` found in the archive. */
   archivedWriter?(after: SiteWriter): SiteWriter | null;
   /** Whether a recent `applyArchive` gave up on the store, which has not answered since. */

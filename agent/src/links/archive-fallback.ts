@@ -13,6 +13,7 @@ import { type Clock, type Logger, messageOf } from '@radondb/runtime';
 import { exists, writeFileDurably } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
+import type { Applier } from '../site-ports.ts';
 import { startWorker } from '../workers/start-worker.ts';
 import type { CatchUpInput, CatchUpProgress, CatchUpResult } from './archive-worker.ts';
 import { replayServer } from './replay-server.ts';
@@ -21,6 +22,7 @@ import { replayServer } from './replay-server.ts';
 const REPORT_MS = 30_000;
 /** The store is often lost with the active site, and the lead does nothing else while it waits. */
 const ANSWER_MS = 10_000;
+const DRAIN_SLICE_MS = 1_000;
 
 export interface FallbackParts {
   readonly config: AgentConfig;
@@ -77,11 +79,11 @@ export class ArchiveFallback {
   }
 
   /** A failure of the store or of the replay is reported, not thrown. */
-  async apply(writer: SiteWriter, signal: AbortSignal): Promise<boolean> {
+  async apply(writer: SiteWriter, signal: AbortSignal, applier: Applier): Promise<boolean> {
     this.#isApplying = true;
     try {
       await this.#turn;
-      return await this.#apply(writer, signal);
+      return await this.#apply(writer, signal, applier);
     } finally {
       this.#isApplying = false;
     }
@@ -101,7 +103,7 @@ export class ArchiveFallback {
     await this.#turn;
   }
 
-  async #apply(writer: SiteWriter, signal: AbortSignal): Promise<boolean> {
+  async #apply(writer: SiteWriter, signal: AbortSignal, applier: Applier): Promise<boolean> {
     const { config, credentials, clock, log } = this.#parts;
     const folder = await readFile(this.#file, 'utf8').catch(() => '');
     if (config.backup === undefined || config.link === undefined || folder === '') return false;
@@ -119,13 +121,18 @@ export class ArchiveFallback {
       this.#silentAtMs = clock.monotonicMs();
       silence.abort(new Error(`The store did not answer within ${ANSWER_MS / 1_000} s`));
     }, ANSWER_MS);
-    const onMessage = (progress: CatchUpProgress): void => {
-      clearTimeout(timer);
-      this.#silentAtMs = Number.NEGATIVE_INFINITY;
-      if (progress === 'applying') this.#appliedAtMs = Number.POSITIVE_INFINITY;
-    };
+    const end = new AbortController();
+    const within = AbortSignal.any([signal, silence.signal, end.signal]);
+    let stopping: Promise<void> | undefined;
     try {
-      const options = { signal: AbortSignal.any([signal, silence.signal]), onMessage };
+      const onMessage = (progress: CatchUpProgress): void => {
+        clearTimeout(timer);
+        this.#silentAtMs = Number.NEGATIVE_INFINITY;
+        if (progress !== 'applying') return;
+        this.#appliedAtMs = Number.POSITIVE_INFINITY;
+        stopping = drainAndStop(applier, within).then(worker.send, (error) => end.abort(error));
+      };
+      const options = { signal: within, onMessage };
       const worker = startWorker<CatchUpResult, CatchUpProgress>('site-catch-up', input, options);
       const { transactions, newerWriter, error } = await worker.done;
       this.#appliedAtMs = transactions > 0 ? clock.monotonicMs() : before;
@@ -141,6 +148,8 @@ export class ArchiveFallback {
       return false;
     } finally {
       clearTimeout(timer);
+      end.abort();
+      await stopping?.then(() => applier.startApplier());
     }
   }
 
@@ -159,5 +168,19 @@ export class ArchiveFallback {
     if (error !== null && error !== this.#failure?.error)
       log.warn({ error }, 'cannot apply archived binlogs of the active site');
     this.#failure = error === null ? null : { error, atMs: clock.monotonicMs() };
+  }
+}
+
+/**
+ * An idle applier keeps its threads, and the memory limit allows for only one set of them. It also
+ * owns the GTID of a partly received transaction, for which the replay would wait indefinitely.
+ */
+async function drainAndStop(applier: Applier, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    signal.throwIfAborted();
+    const { retrieved, applierRunning } = await applier.observe();
+    if (!applierRunning) return;
+    if (await applier.waitExecuted(retrieved, { deadlineMs: DRAIN_SLICE_MS, signal }))
+      return await applier.stopApplier();
   }
 }

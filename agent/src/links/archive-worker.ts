@@ -1,5 +1,6 @@
 /** The process in which a lead applies the active site's binlog archive. */
 import { readFile } from 'node:fs/promises';
+import { aborted } from 'node:util';
 import type { SiteWriter } from '@radondb/api/agent-protocol';
 import { type StoreSettings, storeMounts } from '@radondb/api/backup';
 import { isEmptyGtids } from '@radondb/api/gtid';
@@ -30,9 +31,10 @@ export interface CatchUpResult {
   readonly error: string | null;
 }
 
+/** After `applying`, the worker waits for any message from the agent. */
 export type CatchUpProgress = 'answered' | 'applying';
 
-export const main: WorkerMain<CatchUpInput> = async (input, { signal, send }) => {
+export const main: WorkerMain<CatchUpInput> = async (input, { signal, send, onMessage }) => {
   const { timeline, writer } = input;
   const store = await openStore(input.store, storeMounts(process.env));
   await store.folders(timeline, { signal });
@@ -47,7 +49,11 @@ export const main: WorkerMain<CatchUpInput> = async (input, { signal, send }) =>
     if (archive.spans.length === 0 && archive.marker === null)
       throw new Error(`The store in spec.backup of this site has no archive at ${timeline}`);
     const { spans, newerWriter, missing } = planCatchUp(archive, executed, writer);
-    if (spans.length > 0) send('applying' satisfies CatchUpProgress);
+    if (spans.length > 0) {
+      send('applying' satisfies CatchUpProgress);
+      await Promise.race([new Promise(onMessage), aborted(signal, input)]);
+      signal.throwIfAborted();
+    }
     const { transactions } = await replaySpans(server, store, { spans, identities, signal });
     const error = isEmptyGtids(missing) ? null : `The archive lacks ${missing}`;
     return { transactions, newerWriter, error } satisfies CatchUpResult;

@@ -23,7 +23,7 @@ import { spokenFrom } from '../config/local-address.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { SITE_VERIFY_USER, verifyAccount } from '../mysqld/verify-account.ts';
 import type { ReplicationSource } from '../ports.ts';
-import { linkUser, type SiteHost, type SiteLink, type WriterId } from '../site-ports.ts';
+import { type Applier, linkUser, type SiteHost, type SiteLink, type WriterId } from '../site-ports.ts';
 import type { MemberView } from '../tasks/task.ts';
 import { ArchiveFallback } from './archive-fallback.ts';
 import { LinkClient } from './client.ts';
@@ -146,8 +146,8 @@ export class Link implements SiteLink {
     }
   }
 
-  async applyArchive(writer: SiteWriter, signal: AbortSignal): Promise<boolean> {
-    return await this.#archive.apply(writer, signal);
+  async applyArchive(writer: SiteWriter, signal: AbortSignal, applier: Applier): Promise<boolean> {
+    return await this.#archive.apply(writer, signal, applier);
   }
 
   archivedWriter(after: SiteWriter): SiteWriter | null {

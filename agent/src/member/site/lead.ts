@@ -61,7 +61,7 @@ export async function applyArchive(context: MemberContext, signal: AbortSignal):
   if (link?.applyArchive === undefined || writer === null || !isLeading(context)) return false;
   await stopReceiving(context);
   try {
-    const hasApplied = await link.applyArchive(writer, signal);
+    const hasApplied = await link.applyArchive(writer, signal, context.server.sql);
     const later = link.archivedWriter?.(writer) ?? null;
     if (later === null) return hasApplied;
     // The next epoch's lead applies the rest, once the log names its writer (D3).
