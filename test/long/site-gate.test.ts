@@ -117,7 +117,11 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
 
   const writerNow = async () => ({ ...WRITER, uuid: (await seen(primary)).serverUuid, base: '' });
   const applyArchive = async () =>
-    sites.west.link.applyArchive(await writerNow(), AbortSignal.timeout(60_000), standby.server.sql);
+    sites.west.link.applyArchive(
+      await writerNow(),
+      AbortSignal.timeout(60_000),
+      standby.server.sql,
+    );
   const cutLink = async () => {
     sites.west.link.closeTunnel();
     await standby.server.sql.stopReceiver(DEADLINE_MS);
@@ -171,12 +175,15 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
   });
 
   it('catches up from the archive when the link broke within a transaction', async () => {
-    const owns = async () => (await standbyAdmin.query('SELECT @@GLOBAL.gtid_owned AS it'))[0][0].it;
+    const owns = async () =>
+      (await standbyAdmin.query('SELECT @@GLOBAL.gtid_owned AS it'))[0][0].it;
     const commit = client.query('INSERT INTO t SELECT id + 2000, pad FROM t');
     await eventually('the standby has begun the transaction', owns);
     await cutLink();
     await commit;
-    assert.ok(!containsGtids((await seen(standby)).retrieved, parseGtidSet((await owns()).split('#')[0])));
+    assert.ok(
+      !containsGtids((await seen(standby)).retrieved, parseGtidSet((await owns()).split('#')[0])),
+    );
     await client.query('INSERT INTO t VALUES (222, NULL)');
     await catchUpAndStreamAgain(223);
   });

@@ -23,7 +23,13 @@ import { spokenFrom } from '../config/local-address.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { SITE_VERIFY_USER, verifyAccount } from '../mysqld/verify-account.ts';
 import type { ReplicationSource } from '../ports.ts';
-import { type Applier, linkUser, type SiteHost, type SiteLink, type WriterId } from '../site-ports.ts';
+import {
+  type Applier,
+  linkUser,
+  type SiteHost,
+  type SiteLink,
+  type WriterId,
+} from '../site-ports.ts';
 import type { MemberView } from '../tasks/task.ts';
 import { ArchiveFallback } from './archive-fallback.ts';
 import { LinkClient } from './client.ts';
