@@ -12,7 +12,7 @@ import type { MysqldSql, ReplicaAccount, ReplicationSource } from './ports.ts';
 export type WriterId = Pick<SiteWriter, 'clusterId' | 'term' | 'epoch'>;
 
 /** The applier of the default replication channel. */
-export type Applier = Pick<MysqldSql, 'observe' | 'waitExecuted' | 'stopApplier' | 'startApplier'>;
+export type Applier = Pick<MysqldSql, 'observe' | 'stopApplier' | 'startApplier'>;
 
 /** What a member needs from the link. The link makes no decision about roles or terms. */
 export interface SiteLink {

@@ -67,6 +67,19 @@ test('a standby that lags or has stopped is not Ready', () => {
   assert.equal(condition(statusOf({ lead: { mysql } }), 'Ready'), 'False StandbyStopped');
 });
 
+test('an applier that is stopped for a replay of the archive is not a failure', () => {
+  const mysql = aMysqlReport({ ioRunning: false, sqlRunning: false, lastError: '2003: no route' });
+  const current = (link, applierStopped) => {
+    const archive = { applied: true };
+    const status = statusOf({ link: { ...link, archive }, lead: { mysql, applierStopped } });
+    return condition(status, 'StandbyCurrent');
+  };
+  assert.equal(current(DOWN), 'Unknown LagUnknown');
+  assert.equal(current(DOWN, '13121: Relay log read failure'), 'Unknown LagUnknown');
+  assert.equal(current({ ...UP, lag: { seconds: 31, transactions: 9 } }), 'False StandbyLagging');
+  assert.equal(current(UP, '1062: Duplicate entry'), 'False StandbyStopped');
+});
+
 test('the active site stays Ready without its standby', () => {
   const status = statusOf({
     spec: { sites: { ...WEST, active: 'west' } },

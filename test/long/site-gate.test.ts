@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet, subtractGtids } from '@radondb/api';
 import { openStore } from '@radondb/backup/store';
 import type { Connection } from 'mysql2/promise';
@@ -116,19 +117,14 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
   });
 
   const writerNow = async () => ({ ...WRITER, uuid: (await seen(primary)).serverUuid, base: '' });
-  const applyArchive = async () =>
-    sites.west.link.applyArchive(
-      await writerNow(),
-      AbortSignal.timeout(60_000),
-      standby.server.sql,
-    );
+  const applyArchive = async (signal = AbortSignal.timeout(60_000)) =>
+    sites.west.link.applyArchive(await writerNow(), signal, standby.server.sql);
   const cutLink = async () => {
     sites.west.link.closeTunnel();
     await standby.server.sql.stopReceiver(DEADLINE_MS);
   };
   let archived = EMPTY_GTIDS;
-  async function catchUpAndStreamAgain(id) {
-    const { link } = sites.west;
+  async function archive() {
     const { executed } = await seen(primary);
     const target = {
       store: await openStore({ volume: {} }, { volumeDir }),
@@ -141,9 +137,17 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
     };
     await archiveGtids(target, { wanted: subtractGtids(executed, archived), purged: EMPTY_GTIDS });
     archived = executed;
+  }
+  async function catchUp() {
+    const { link } = sites.west;
+    await archive();
     assert.equal(await applyArchive(), true, link.report().archive?.error);
     assert.deepEqual(link.report().archive, { applied: true });
-    assert.equal(String((await seen(standby)).executed), String(executed));
+    assert.equal(String((await seen(standby)).executed), String(archived));
+  }
+  async function catchUpAndStreamAgain(id) {
+    const { link } = sites.west;
+    await catchUp();
     assert.ok((await seen(standby)).applierRunning);
     await standby.server.sql.follow(await link.openTunnel(WRITER), { acknowledge: false });
     await client.query(`INSERT INTO t VALUES (${id}, NULL)`);
@@ -174,18 +178,84 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
     assert.deepEqual(running, ['restore']);
   });
 
-  it('catches up from the archive when the link broke within a transaction', async () => {
+  async function cutWithinTransaction(offset) {
     const owns = async () =>
       (await standbyAdmin.query('SELECT @@GLOBAL.gtid_owned AS it'))[0][0].it;
-    const commit = client.query('INSERT INTO t SELECT id + 2000, pad FROM t');
+    const commit = client.query(`INSERT INTO t SELECT id + ${offset}, pad FROM t WHERE id < 2000`);
     await eventually('the standby has begun the transaction', owns);
     await cutLink();
     await commit;
     assert.ok(
       !containsGtids((await seen(standby)).retrieved, parseGtidSet((await owns()).split('#')[0])),
     );
+  }
+  async function lockStandby(t, { user, password }) {
+    const holder = await standby.client(user, password);
+    t.after(() => holder.destroy());
+    await holder.query('LOCK TABLES shop.t READ');
+    return () => holder.query('UNLOCK TABLES');
+  }
+
+  it('catches up from the archive when the link broke within a transaction', async () => {
+    const { sql } = standby.server;
+    await cutWithinTransaction(2000);
+    await catchUp();
+    // The applier reads the partial transaction again, and a promotion must be able to stop it.
+    await sleep(1_000);
+    assert.equal((await seen(standby)).applierError, null);
+    await sql.stopApplier();
+    await sql.startApplier();
     await client.query('INSERT INTO t VALUES (222, NULL)');
     await catchUpAndStreamAgain(223);
+  });
+
+  it('waits for an applier that takes over 10 s to stop', async (t) => {
+    const unlock = await lockStandby(t, sandbox.credentials.agent);
+    await cutWithinTransaction(4000);
+    await client.query('INSERT INTO t VALUES (224, NULL)');
+    await Promise.all([catchUpAndStreamAgain(225), sleep(15_000).then(unlock)]);
+  });
+
+  it('finishes the relay log first, keeps its readers, and can be aborted meanwhile', async (t) => {
+    await standbyAdmin.query('SET GLOBAL offline_mode = OFF');
+    const unlock = await lockStandby(t, sandbox.credentials.application);
+    await client.query('INSERT INTO t VALUES (226, NULL)');
+    await eventually('the standby has a backlog', async () => {
+      const { executed, retrieved } = await seen(standby);
+      return !containsGtids(executed, retrieved);
+    });
+    await cutLink();
+    await archive();
+    const stop = t.mock.method(standby.server.sql, 'stopApplier');
+    assert.equal(await applyArchive(AbortSignal.timeout(4_000)), false);
+    assert.equal(stop.mock.callCount(), 0);
+    await client.query('INSERT INTO t VALUES (227, NULL)');
+    await Promise.all([catchUpAndStreamAgain(228), sleep(3_000).then(unlock)]);
+  });
+
+  it('counts a replay as applied even if the applier does not start afterwards', async (t) => {
+    await cutLink();
+    await client.query('INSERT INTO t VALUES (229, NULL)');
+    t.mock.method(standby.server.sql, 'startApplier', () => Promise.reject(new Error('timed out')));
+    await catchUp();
+    await standby.server.sql.follow(await sites.west.link.openTunnel(WRITER), {
+      acknowledge: false,
+    });
+    await client.query('INSERT INTO t VALUES (230, NULL)');
+    await caughtUp();
+  });
+
+  it('does not start a channel that a replay has left', async (t) => {
+    const channel = "FOR CHANNEL 'restore'";
+    await standbyAdmin.query(`CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1' ${channel}`);
+    t.after(async () => {
+      await standbyAdmin.query(`STOP REPLICA ${channel}`);
+      await standbyAdmin.query(`RESET REPLICA ALL ${channel}`);
+    });
+    await standby.server.sql.stopApplier();
+    await standby.server.sql.startApplier();
+    const [[status]] = await standbyAdmin.query(`SHOW REPLICA STATUS ${channel}`);
+    assert.equal(status.Replica_SQL_Running, 'No');
   });
 
   it('never receives a commit that returned without an acknowledgement', async () => {

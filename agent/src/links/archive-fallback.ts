@@ -4,11 +4,12 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ARCHIVE_KEY_FILE } from '@radondb/api';
+import { setTimeout as delay } from 'node:timers/promises';
+import { ARCHIVE_KEY_FILE, containsGtids } from '@radondb/api';
 import type { LinkFacts, LinkReport, SiteWriter } from '@radondb/api/agent-protocol';
 import { clusterFolder } from '@radondb/api/backup';
 import { RELAY_FILE_PREFIX, removeReplayChannel } from '@radondb/backup/restore';
-import { Sessions } from '@radondb/mysql/client';
+import { MysqlUnreachableError, Sessions } from '@radondb/mysql/client';
 import { type Clock, type Logger, messageOf } from '@radondb/runtime';
 import { exists, writeFileDurably } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
@@ -22,7 +23,9 @@ import { replayServer } from './replay-server.ts';
 const REPORT_MS = 30_000;
 /** The store is often lost with the active site, and the lead does nothing else while it waits. */
 const ANSWER_MS = 10_000;
-const DRAIN_SLICE_MS = 1_000;
+const DRAIN_POLL_MS = 200;
+/** A server that is merely busy must not cancel the replay. */
+const OBSERVE_MS = 10_000;
 
 export interface FallbackParts {
   readonly config: AgentConfig;
@@ -149,7 +152,12 @@ export class ArchiveFallback {
     } finally {
       clearTimeout(timer);
       end.abort();
-      await stopping?.then(() => applier.startApplier());
+      // If this fails, the lead starts the applier when it follows the other site again.
+      await stopping
+        ?.then(() => applier.startApplier())
+        .catch((error: unknown) =>
+          log.warn({ error: messageOf(error) }, 'cannot start the applier after the replay'),
+        );
     }
   }
 
@@ -178,9 +186,14 @@ export class ArchiveFallback {
 async function drainAndStop(applier: Applier, signal: AbortSignal): Promise<void> {
   for (;;) {
     signal.throwIfAborted();
-    const { retrieved, applierRunning } = await applier.observe();
+    const { executed, retrieved, applierRunning } = await applier.observe(OBSERVE_MS);
     if (!applierRunning) return;
-    if (await applier.waitExecuted(retrieved, { deadlineMs: DRAIN_SLICE_MS, signal }))
-      return await applier.stopApplier();
+    try {
+      if (containsGtids(executed, retrieved)) return await applier.stopApplier();
+    } catch (error) {
+      // The rollback of a large transaction can exceed the deadline of the statement.
+      if (!(error instanceof MysqlUnreachableError)) throw error;
+    }
+    await delay(DRAIN_POLL_MS, undefined, { signal });
   }
 }

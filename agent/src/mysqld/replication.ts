@@ -283,7 +283,7 @@ export class Replication {
     if (this.#mayHaveStandIns)
       await removeStandIns(session, (work) => pastSuperReadOnly(session, work));
     this.#mayHaveStandIns = false;
-    await session.execute(`START REPLICA SQL_THREAD${until}`);
+    await session.execute(`START REPLICA SQL_THREAD${until} FOR CHANNEL ''`);
   }
 
   /** Reads the channel after taking a failed applier past a stale GRANT. */

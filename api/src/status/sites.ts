@@ -160,7 +160,10 @@ function standbyCurrent(view: ClusterView, status: SitesStatus | undefined): Con
   const say = (is: ConditionDraft['status'], reason: string, message: string): ConditionDraft =>
     draft(T.standbyCurrent, is, reason, message);
   const lead = status?.role === 'Standby' ? primaryOf(view) : null;
-  if (lead?.mysql?.sqlRunning === false && lead.mysql.lastError !== null)
+  // A replay stops the applier. That leaves an error if the link broke within a transaction.
+  const isReplaying =
+    status?.via === 'archive' && (status.link !== 'Up' || lead?.applierStopped === undefined);
+  if (!isReplaying && lead?.mysql?.sqlRunning === false && lead.mysql.lastError !== null)
     return say('False', 'StandbyStopped', `${lead.member} cannot apply: ${lead.mysql.lastError}`);
   if (isBehindItsStandby(status)) {
     const message = `The standby is in a later term and does not replicate from this site. If this site was re-created without its data, promote the standby.`;
