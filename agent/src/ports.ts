@@ -254,6 +254,8 @@ export interface MysqldSql {
   content(): Promise<ServerContent>;
   /** Tells how many clients were disconnected because they blocked the applier. */
   onBlockersKilled(listener: (sessions: number) => void): void;
+  /** Disconnects the clients whose locks block the applier of any channel. */
+  unblockAppliers(): Promise<void>;
   /** Everything before this place is applied. Null without replication. */
   applierPosition(): Promise<RelayPosition | null>;
   /**

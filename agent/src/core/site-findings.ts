@@ -113,10 +113,12 @@ function ofStandby({ state, wanted, token, peer }: SiteView, site: SiteState): F
     );
   if (!site.isSeeded) return switching('Seeding', `This site is copying the data of ${site.peer}.`);
   if (wanted.active !== site.self) return null;
-  if (isForced(wanted) && state.phase !== 'open')
+  if (isForced(wanted))
     return switching(
       'WaitingForActiveSite',
-      'The forced promotion waits for a lead, and this site has none. See the state of each member. If all of them must clone the other site and it is lost, restore a backup.',
+      state.phase === 'open'
+        ? 'The forced promotion first applies the transactions that the link and the binlog archive still offer.'
+        : 'The forced promotion waits for a lead, and this site has none. See the state of each member. If all of them must clone the other site and it is lost, restore a backup.',
     );
   return switching(
     'WaitingForActiveSite',

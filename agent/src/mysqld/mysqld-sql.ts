@@ -15,6 +15,7 @@ import type {
 } from '../ports.ts';
 import type { RelayGate } from '../relay-gate/gate.ts';
 import { type ApplicationAccount, ensureApplicationAccount } from './application-account.ts';
+import { killApplierBlockers } from './applier-blockers.ts';
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
 import { ping } from './ping.ts';
@@ -138,6 +139,12 @@ export class MysqldSqlAdapter implements MysqldSql {
 
   onBlockersKilled(listener: (sessions: number) => void): void {
     this.#replication.onBlockersKilled = listener;
+  }
+
+  async unblockAppliers(): Promise<void> {
+    const use = { what: 'disconnect the clients that block replication', deadlineMs: STATEMENT_MS };
+    const killed = await this.#sessions.use(use, (it) => killApplierBlockers(it, this.#ownUsers));
+    this.#replication.onBlockersKilled(killed);
   }
 
   async applierPosition(): Promise<RelayPosition | null> {

@@ -30,8 +30,8 @@ const POLL_MS = 500;
 const LOOK_MS = 100;
 /** Each switch that is taken back has disconnected the clients, so the next one waits. */
 const RETRY_MS = { first: 2_000, most: 60_000 };
-/** Before a forced promotion: the time for what the link, and then the archive, still offer. */
-const LAST_CALL_MS = { link: 500, archive: 60_000 };
+/** Before a forced promotion: the time for what the link still offers. */
+const LAST_CALL_MS = 500;
 const ARCHIVE_EVERY_MS = 5_000;
 
 export class SiteKeeper implements SiteHost {
@@ -242,13 +242,28 @@ export class SiteKeeper implements SiteHost {
     const offered = isLinkUp(context) ? memory.site.heard?.status.executed : null;
     if (offered)
       await server.sql.waitExecuted(parseGtidSet(offered), {
-        deadlineMs: LAST_CALL_MS.link,
+        deadlineMs: LAST_CALL_MS,
         signal,
       });
-    const lastCall = AbortSignal.any([signal, AbortSignal.timeout(LAST_CALL_MS.archive)]);
     // The new epoch ends an attempt that still waits for a silent store.
-    if (memory.site.link?.isArchiveSilent?.() !== true)
-      await this.#applyArchive(lastCall).catch(() => signal.throwIfAborted());
+    if (memory.site.link?.isArchiveSilent?.() === true) return;
+    // The replay has no deadline, because the promotion loses whatever is left of it.
+    const end = new AbortController();
+    const replay = this.#applyArchive(signal).finally(() => end.abort());
+    void this.#keepUnblocking(end.signal);
+    await replay.catch(() => signal.throwIfAborted());
+  }
+
+  async #keepUnblocking(signal: AbortSignal): Promise<void> {
+    const { server, log } = this.#context;
+    while (!signal.aborted) {
+      await server.sql
+        .unblockAppliers()
+        .catch((error: unknown) =>
+          log.warn({ error: String(error) }, 'cannot check for clients that block the replay'),
+        );
+      await pause(POLL_MS, signal);
+    }
   }
 
   /** After the link's keys were renewed, the receiver would retry the old password for a day. */
