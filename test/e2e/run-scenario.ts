@@ -182,8 +182,8 @@ async function setTheStage(
     findServices: async () => void Object.assign(places, await mysql.services()),
     loadCaBundle: async () => void Object.assign(trust, { ca: await mysql.caBundle() }),
     writesGoOn: async () => await answeredSince(prober, nowMs(), signal),
-    whole: async (count = members, withinMs = WHOLE_WITHIN_MS) => {
-      await untilWhole(mysql, { members: count, gone, withinMs, signal });
+    whole: async (count = members) => {
+      await untilWhole(mysql, { members: count, gone, withinMs: WHOLE_WITHIN_MS, signal });
       await database.untilOnline(await mysql.pods());
     },
   };

@@ -25,7 +25,7 @@ export interface Stage {
   /** Clients that use TLS trust the CA bundle as it is now. */
   loadCaBundle(): Promise<void>;
   /** Settles when all members work. @throws Error at the deadline, with what is missing */
-  whole(members?: number, withinMs?: number): Promise<void>;
+  whole(members?: number): Promise<void>;
 }
 
 export interface Scenario {

@@ -7,7 +7,7 @@ import type { MemberPod } from '../deployed-cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { deletePrimary } from './processes.ts';
 
-export const ROLLED_WITHIN_MS = 240_000;
+const ROLLED_WITHIN_MS = 240_000;
 const GONE_WITHIN_MS = 120_000;
 /** The same image under another name. */
 const OTHER_MYSQL_IMAGE = 'mirror.example/mysql:9.7';

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { cpuThrottling } from '../../nodes/control-groups.ts';
 import { processesOf } from '../pod-processes.ts';
 import type { Scenario } from '../scenario.ts';
-import { ROLLED_WITHIN_MS } from './changes.ts';
 import { IMAGES, VERSION } from './operator.ts';
 
 const SECONDS = 60;
@@ -45,7 +44,7 @@ export const LIMIT_SCENARIOS: readonly Scenario[] = [
         pod: { sidecars: [SIDECAR] },
       });
       await mysql.kubectl(['create', 'quota', 'limits', '--hard=limits.cpu=4,limits.memory=8Gi']);
-      await whole(pods.length, ROLLED_WITHIN_MS);
+      await whole();
       await mysql.kubectl(['wait', `myc/${mysql.name}`, '--for=condition=ConfigApplied']);
       await mysql.kubectl(['wait', `myc/${mysql.name}`, '--for=condition=Ready']);
       assert.equal(
