@@ -46,7 +46,7 @@ test('a forced promotion disconnects a client that blocks the replay', { skip },
   const { holder, promote } = await aBlockedReplay(t, 'application');
   await holder.query('DO 1');
   await promote();
-  await assert.rejects(holder.query('DO 1'));
+  await assert.rejects(holder.query('DO 1'), { fatal: true });
 });
 
 test('a forced promotion waits for a replay that takes over a minute', { skip }, async (t) => {
