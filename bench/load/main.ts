@@ -122,6 +122,8 @@ async function whileStopped<T>(others: readonly Subject[], work: () => Promise<T
     signalAll(pids, 'SIGCONT');
     // Leases and replication connections have timed out meanwhile.
     await sleep(4_000);
+    // That can cause a failover, which must end before the next measurement.
+    for (const subject of others) await subject.servers();
   }
 }
 
