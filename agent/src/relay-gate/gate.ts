@@ -13,8 +13,8 @@ const THREAD = new URL(
   import.meta.url,
 );
 const COMMAND_MS = 10_000;
-/** A delayed reader can have thousands of relay logs. */
-const FIRST_SYNC_MS = 60_000;
+/** A delayed reader can have thousands of relay logs, and a failed start is not repeated. */
+const START_MS = 60_000;
 
 export class RelayGate {
   readonly #host: string;
@@ -46,13 +46,20 @@ export class RelayGate {
 
   /** Resolves when the checkpoint file and the existing relay logs are durable. */
   async start(earlier: GateRoute | undefined): Promise<void> {
-    if (earlier !== undefined) await this.addressFor(earlier.source, earlier.port);
-    await this.sync(FIRST_SYNC_MS);
+    if (earlier !== undefined) await this.addressFor(earlier.source, earlier.port, START_MS);
+    await this.sync(START_MS);
   }
 
   /** The local address that leads to the source once it is admitted. */
-  async addressFor({ host, port }: Address, preferredPort = 0): Promise<Address> {
-    const local = await this.#send({ do: 'listen', source: { host, port }, port: preferredPort });
+  async addressFor(
+    { host, port }: Address,
+    preferredPort = 0,
+    deadlineMs = COMMAND_MS,
+  ): Promise<Address> {
+    const local = await this.#send(
+      { do: 'listen', source: { host, port }, port: preferredPort },
+      deadlineMs,
+    );
     this.#sources.set(local, { host, port });
     return { host: this.#host, port: local };
   }

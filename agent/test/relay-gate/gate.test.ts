@@ -88,3 +88,12 @@ it('stores the synced length although the index was being replaced at the last s
   const isStored = async () => (await readCheckpoint(folder)).synced?.bytes === 6;
   await eventually('the checkpoint', isStored, 10_000);
 });
+
+it('starts although the machine stalls for 30 s meanwhile', async (t) => {
+  const source = await aSource(t, (socket) => socket.end('source'));
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const starting = aGate(t, { source, port: 0 });
+  t.mock.timers.tick(30_000);
+  const { gate } = await starting;
+  assert.equal(await text(await connected(gate, source)), 'source');
+});
