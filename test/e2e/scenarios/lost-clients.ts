@@ -75,7 +75,8 @@ export const LOST_CLIENT_SCENARIOS: readonly Scenario[] = [
       } finally {
         for (const port of ports) dropReplies('-D', port);
         await nodeOf(replica).isolate(replica.ip, false);
-        for (const session of [observer, ...all.flat()]) session.destroy();
+        // The driver only half-closes a socket, which then waits for a peer that may never answer.
+        for (const session of [observer, ...all.flat()]) session.connection.stream.destroy();
         // Its finalizer needs the cluster, which is deleted with the namespace.
         await mysql.kubectl(['delete', 'myu', 'restricted'], 60_000);
       }
