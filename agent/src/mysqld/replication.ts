@@ -44,7 +44,7 @@ const RECONNECTS = /^(?:Waiting to reconnect|Reconnecting) after a failed /u;
 /** Told what a change of the source drops that was received and not applied: next, unless it rejects; or just now, unforeseen. */
 export type OnDrop = (dropped: GtidSet, when: 'next' | 'done') => Promise<void>;
 
-/** The receiver (IO thread) and the applier (SQL threads) of the one channel there is. */
+/** The receiver (IO thread) and the applier (SQL threads) of the default replication channel. */
 export class Replication {
   readonly #sessions: Sessions;
   readonly #localAddress: string;
