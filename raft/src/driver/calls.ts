@@ -45,6 +45,7 @@ export interface CallsPort {
 export class Calls {
   readonly #port: CallsPort;
   readonly #waitingForLeader = new Set<Call<NodeId>>();
+  readonly #transfers = new Set<Call<void>>();
 
   constructor(port: CallsPort) {
     this.#port = port;
@@ -136,12 +137,14 @@ export class Calls {
     return call.promise;
   }
 
-  /** Settles every `waitForLeader`: with the leader, or with the reason why the node stopped. */
-  endWaitsForLeader(outcome: NodeId | Error): void {
-    for (const call of this.#waitingForLeader) {
-      if (typeof outcome === 'number') call.resolve(outcome);
-      else call.reject(outcome);
-    }
+  /** Resolves every `waitForLeader`. */
+  leaderIs(leader: NodeId): void {
+    for (const call of this.#waitingForLeader) call.resolve(leader);
+  }
+
+  /** Rejects every `waitForLeader` and `transferLeadership`, because the node has stopped. */
+  rejectAll(error: Error): void {
+    for (const call of [...this.#waitingForLeader, ...this.#transfers]) call.reject(error);
   }
 
   async transferLeadership(to: NodeId, options: CallOptions): Promise<void> {
@@ -158,12 +161,15 @@ export class Calls {
       aborted: (reason) => new AmbiguousError('aborted', reason),
     });
     const stop = bus.watch((event) => {
-      if (event.type === 'fatal') call.reject(event.error);
       if (event.type !== 'leadership' || event.leader === null) return;
       if (event.leader === to) call.resolve();
       else if (event.leader !== core.id) call.reject(new NotLeaderError(event.leader));
     });
-    call.finally(stop);
+    this.#transfers.add(call);
+    call.finally(() => {
+      this.#transfers.delete(call);
+      stop();
+    });
     // End the lease, because voters can elect the transfer's target despite it.
     lease.end();
     run(() => node.transferLeader(to));

@@ -385,7 +385,7 @@ export class Engine {
     if (this.#proposals.count > 0) this.#proposals.leaderIs(lead, term, this.#unappliedProposals());
     this.#reads.leaderIs(lead, term);
     if (lead !== NONE) this.#failover.stop();
-    if (lead !== NONE) this.calls.endWaitsForLeader(lead);
+    if (lead !== NONE) this.calls.leaderIs(lead);
     if (role !== 'leader') this.#lease.end();
     this.bus.emit({ type: 'leadership', role, term, leader: lead === NONE ? null : lead });
   }
@@ -408,7 +408,7 @@ export class Engine {
     this.#halt();
     this.#proposals.rejectAll(this.#failure);
     this.#reads.rejectAll(this.#failure);
-    this.calls.endWaitsForLeader(this.#failure);
+    this.calls.rejectAll(this.#failure);
     this.bus.emitLast({ type: 'fatal', error: this.#failure });
     this.#reportFailure(this.#failure);
     // Peers must see at once that this node is gone.
@@ -444,7 +444,7 @@ export class Engine {
     this.#halt();
     this.#proposals.rejectAll(new AmbiguousError('closed'));
     this.#reads.rejectAll(new ClosedError());
-    this.calls.endWaitsForLeader(new ClosedError());
+    this.calls.rejectAll(new ClosedError());
     await this.#transport.close();
     await this.#persister.stop();
     await this.#log.close();

@@ -76,6 +76,9 @@ export class Messages {
     } catch (error) {
       // Late responses from a removed node are harmless.
       if (!(error instanceof StepRefusedError)) throw error;
+      // A joining node hears from the leader before it learns that the leader is a member.
+      if (received.type === 'read-index-response')
+        this.#port.reads.refuse(received.readId, new NotLeaderError(received.from));
       this.refused += 1;
       const key = `${received.from} ${error.code}`;
       if (this.#reported.has(key) || this.#reported.size >= MAX_REPORTED) return;

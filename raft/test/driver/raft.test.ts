@@ -104,6 +104,32 @@ describe('three nodes over TCP', () => {
     await cluster.write(leader, 'forwarded');
   });
 
+  it('reject a pending transfer of leadership when the leader is closed', async (t) => {
+    const cluster = await TestCluster.start(t);
+    const follower = await cluster.follower();
+    await cluster.stop(follower);
+    const leader = await cluster.leader();
+    const transfer = cluster.node(leader).raft.transferLeadership(follower);
+    await Promise.all([assert.rejects(transfer, ClosedError), cluster.stop(leader)]);
+  });
+
+  it('refuse a read at once on a new member that has not received the membership', async (t) => {
+    const cluster = await TestCluster.start(t);
+    const leader = cluster.node(await cluster.leader());
+    const send = leader.transport.send.bind(leader.transport);
+    leader.transport.send = (it) => (it.to === 4 && /^(append|snapshot)/.test(it.type)) || send(it);
+    const { raft, transport } = await cluster.open(4, { join: true });
+    const answer = transport.send.bind(transport);
+    let isConnected = false;
+    transport.send = (it) => {
+      isConnected = answer(it);
+      return isConnected;
+    };
+    await leader.raft.changeMembership([{ op: 'add-learner', id: 4, address: transport.address }]);
+    await until('the new member answers heartbeats', () => isConnected);
+    await assert.rejects(raft.read(), NotLeaderError);
+  });
+
   it('add a fourth node as a learner, promote it, and remove the leader', async (t) => {
     const cluster = await TestCluster.start(t);
     const leader = await cluster.leader();
