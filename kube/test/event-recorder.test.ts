@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { EVENT_LIMITS, EventBook } from '../src/events/event-book.ts';
 import { createEventRecorder } from '../src/events/event-recorder.ts';
 import type { EventToRecord, KubeWriter } from '../src/ports.ts';
 import { EVENTS } from '../src/resources.ts';
 import { aFakeApi, aStored, silent } from './support/builders.ts';
 import { eventually } from './support/eventually.ts';
+import { ManualClock } from './support/manual-clock.ts';
 
 type Reason = 'Scaled' | 'Failed';
 
@@ -85,6 +87,28 @@ describe('the event recorder', () => {
     assert.match(String(event['note']), /^ö+…$/);
     assert.equal((event['series'] as { count: number }).count, 3);
     assert.doesNotMatch(JSON.stringify(event), /secret/);
+  });
+
+  it('updates the count while other events keep arriving', async () => {
+    const clock = new ManualClock();
+    const counts = [];
+    const client = {
+      create: async () => {},
+      patch: async (_resource, _name, { value }) => counts.push(value.series.count),
+    };
+    const stop = new AbortController();
+    const recorder = createEventRecorder({ client, clock, reasons, ...who, logger: silent });
+    const running = recorder.run(stop.signal);
+    recorder.record(anEvent());
+    recorder.record(anEvent());
+    for (let n = 0; n < 4; n += 1) {
+      clock.advance(EVENT_LIMITS.countEveryMs / 2);
+      recorder.record(anEvent({ note: `${n}` }));
+      await setImmediate();
+    }
+    assert.deepEqual(counts, [2]);
+    stop.abort();
+    await running;
   });
 
   it('never blocks or throws, and drops excess events', () => {

@@ -57,11 +57,11 @@ describe('what a reflector does next', () => {
 
   it('reconnects immediately after an idle timeout, and relists after a second one', () => {
     const silent = { end: 'silent', livedMs: 90_000, madeProgress: false } as const;
-    const short = { ...silent, livedMs: 900 };
     assert.deepEqual(
-      [after([short]).next, after([short]).delayMs, after([short, short]).next],
+      [after([silent]).next, after([silent]).delayMs, after([silent, silent]).next],
       ['watch', 0, 'list'],
     );
+    assert.equal(after([silent, { ...silent, madeProgress: true }]).next, 'watch');
   });
 
   it('waits as long as the server asks', () => {

@@ -91,6 +91,7 @@ class BackgroundRecorder<Reason extends string> implements RunningEventRecorder<
     signal.addEventListener('abort', stopped, { once: true });
     if (signal.aborted) stopped();
     while (!signal.aborted) {
+      this.#queue.push(...this.#book.takeRepeats(this.#clock.now()));
       await this.#sendAll(end.signal);
       await this.#pause(signal);
     }
@@ -107,7 +108,6 @@ class BackgroundRecorder<Reason extends string> implements RunningEventRecorder<
     const either = anySignal(signal, woken.signal);
     try {
       await sleep(this.#clock, this.#limits.countEveryMs, either);
-      this.#queue.push(...this.#book.takeRepeats(this.#clock.now()));
     } catch {
       // An event was queued or the recorder was stopped. The caller checks both.
     }

@@ -49,14 +49,15 @@ export interface CourseTimes {
 const REFUSALS_UNTIL_LIST = 3;
 /**
  * One idle timeout suggests a dead connection. A second suggests that the server's watch is stuck.
- * Only watches that were shorter than `healthyMs` add up.
  */
 const SILENCES_UNTIL_LIST = 2;
 
 export function nextStep(course: Course, round: Round, times: CourseTimes, random: number): Step {
   const wasHealthy = round.madeProgress || round.livedMs >= times.healthyMs;
   const base = wasHealthy ? NEW_COURSE : course;
-  const silences = round.end === 'silent' ? base.silences + 1 : base.silences;
+  // A silent watch outlives `healthyMs`, so only progress resets this count.
+  const earlierSilences = round.madeProgress ? 0 : course.silences;
+  const silences = round.end === 'silent' ? earlierSilences + 1 : base.silences;
   const refusals = round.end === 'refused' ? base.refusals + 1 : 0;
   // An idle timeout has already caused a delay, and a healthy watch can resume immediately.
   const skipsBackoff = round.end === 'silent' || (wasHealthy && round.kind === 'watch');
