@@ -1,5 +1,6 @@
 import type { Resource } from '../kinds/resource.ts';
 import { type KubeObject, setAt, valueAt } from '../object.ts';
+import { internalError } from '../status-error.ts';
 import type { Store } from '../store/store.ts';
 
 const FIRST = 10;
@@ -29,8 +30,8 @@ export function allocateClusterIp(
     );
     const all = Array.from({ length: LAST - FIRST + 1 }, (_, index) => FIRST + index);
     const free = all.filter((index) => !used.has(address(index)));
-    const next =
-      free.find((index) => index > (lastAllocated.get(store) ?? 0)) ?? free[0] ?? LAST + 1;
+    const next = free.find((index) => index > (lastAllocated.get(store) ?? 0)) ?? free[0];
+    if (next === undefined) throw internalError(`all ${all.length} Service addresses are in use`);
     lastAllocated.set(store, next);
     setAt(service, ['spec', 'clusterIP'], address(next));
   }
