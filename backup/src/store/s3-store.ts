@@ -112,17 +112,24 @@ class S3Store implements Store {
   }
 
   get(key: string, call: StoreCall = {}): Chunks {
+    const failure = (cause: unknown): StoreError =>
+      s3Failure(`read ${this.description}/${key}`, cause);
     return download(
       async (from) => {
         const rest = from?.offset
           ? { Range: `bytes=${from.offset}-`, IfMatch: from.version || undefined }
           : {};
-        const { Body, ContentLength, ETag } = await this.#request('read', key, call, (http) =>
+        const response = await this.#request('read', key, call, (http) =>
           this.#client.send(new GetObjectCommand({ ...this.#object(key), ...rest }), http),
         );
-        return { body: Body as Readable, bytes: ContentLength, version: ETag ?? '' };
+        const body = response.Body as Readable;
+        if (from?.offset && response.$metadata.httpStatusCode !== 206 && !response.ContentRange) {
+          body.destroy();
+          throw failure(new Error('The store ignored the range of a resumed download'));
+        }
+        return { body, bytes: response.ContentLength, version: response.ETag ?? '' };
       },
-      (cause) => s3Failure(`read ${this.description}/${key}`, cause),
+      failure,
       call.signal,
     );
   }

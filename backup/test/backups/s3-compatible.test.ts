@@ -123,12 +123,12 @@ test('bucket locks and a refusal of path style are named', async (t) => {
 });
 
 /** Reads `abcdef`. The first response breaks after `ab`, and `resume` answers the later requests. */
-async function resumedDownload(t, resume) {
+async function resumedDownload(t, resume, length = { 'content-length': 6 }) {
   let first = null;
   const store = await aStore(t, (_method, _query, response) => {
     const { range } = response.req.headers;
     if (range !== undefined) return resume(Number(/\d+/.exec(range)), response);
-    first = response.writeHead(200, { 'content-length': 6, etag: 'v1' });
+    first = response.writeHead(200, { ...length, etag: 'v1' });
     first.write('ab');
   });
   let text = '';
@@ -146,7 +146,10 @@ test('a resumed download continues until it has the length of the object', async
 
 test('a resumed download fails if the store ignores the range', async (t) => {
   const whole = (_from, response) => response.end('abcdef');
-  await assert.rejects(resumedDownload(t, whole), /more than the object's 6 bytes/);
+  await assert.rejects(resumedDownload(t, whole), /ignored the range/);
+  await assert.rejects(resumedDownload(t, whole, {}), /ignored the range/);
+  const mislabeled = (_from, response) => response.writeHead(206).end('abcdef');
+  await assert.rejects(resumedDownload(t, mislabeled), /more than the object's 6 bytes/);
 });
 
 test('a download needs no Content-Length', async (t) => {
