@@ -1,5 +1,5 @@
 /** Runs the steps under load, and checks every member after each. */
-import type { DrillLoad } from '@radondb/api';
+import { type DrillLoad, parseDurationMs } from '@radondb/api';
 import { storePathOf } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
 import type { Attempt } from '@radondb/mysql/checker';
@@ -114,7 +114,9 @@ export class Drill {
         : 'Waiting for the connection Secret.';
     });
     const writer = await startWriter(call, cluster);
-    this.#ready = { ...this.#setup, cluster, writer, checkedAtMs: 0 };
+    // The failover delay does not count toward the timeout of a step.
+    const waitMs = call.waitMs + parseDurationMs(cluster.spec.ha?.failover?.delay ?? '0s');
+    this.#ready = { ...this.#setup, call: { ...call, waitMs }, cluster, writer, checkedAtMs: 0 };
     return describeCluster(cluster);
   }
 

@@ -57,8 +57,9 @@ export const STEPS: readonly Step[] = [
       await operate(access, terminal, { name, request, waitMs });
     },
   },
-  { name: 'delete-primary', act: deletePrimary },
+  // The crash comes first: a deletion can cause a failover, and a crash soon after one is delayed.
   { name: 'crash-primary', act: ({ call, plan }) => crashPrimary(call, plan) },
+  { name: 'delete-primary', act: deletePrimary },
   {
     name: 'restart',
     async act({ call: { access, terminal, waitMs }, plan: { name } }) {

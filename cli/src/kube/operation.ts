@@ -85,7 +85,7 @@ export async function annotate(
   name: string,
   annotations: Readonly<Record<string, string | null>>,
 ): Promise<void> {
-  // It says who is missing in words of its own.
+  // Read the cluster first, because that gives a clearer error if it does not exist.
   await getCluster(access, name);
   try {
     await mergePatch(access, MYSQL_CLUSTERS, name, { metadata: { annotations } });

@@ -95,6 +95,27 @@ describe('a local drill', () => {
     await nothingIsLeft();
   });
 
+  it('measures a first crash of a single member, which skips the failover delay', async (t) => {
+    const ha = { failover: { delay: '70s' } };
+    const { rows, table } = await start(t, manifest('shop', { replicas: 1, ha })).ends(0);
+    assert.ok(rows['crash-primary'].outageMs < 70_000, table);
+    await nothingIsLeft();
+  });
+
+  it('waits for a failover delay that is longer than the timeout', async (t) => {
+    const ha = { failover: { delay: '200s', immediateOnCrash: false } };
+    const { rows, table } = await start(t, manifest('shop', { replicas: 2, ha })).ends(0);
+    assert.ok(rows['crash-primary'].outageMs >= 200_000, table);
+    await nothingIsLeft();
+  });
+
+  it('recovers the same primary if failover is disabled', async (t) => {
+    const ha = { failover: { enabled: false } };
+    const { rows } = await start(t, manifest('shop', { replicas: 2, ha })).ends(0);
+    assert.match(rows['crash-primary'].message, /it recovered as the primary/);
+    await nothingIsLeft();
+  });
+
   it('names a store that rejects its keys, and still removes the cluster', {
     skip: withoutMinio,
   }, async (t) => {
