@@ -17,3 +17,9 @@ export async function kubectlOf(demo: DemoCluster) {
     return stdout;
   };
 }
+
+/** Lets a test block an applier for as long as it needs. By default, the agent ends such a session. */
+export async function keepBlockingSessions(demo: DemoCluster) {
+  const patch = JSON.stringify({ spec: { ha: { endBlockingSessions: 'none' } } });
+  await (await kubectlOf(demo))('patch', 'myc', 'demo', '--type=merge', '-p', patch);
+}

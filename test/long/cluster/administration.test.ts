@@ -1,9 +1,11 @@
 /** Events, locks, sessions, definers and primary keys on a cluster with real agents. */
+
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { keepBlockingSessions } from '../../support/demo-kubectl.ts';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
@@ -85,6 +87,7 @@ describe('administration of a cluster', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '220s');
+    await keepBlockingSessions(demo);
     app = await demo.login();
     await kube(['apply', '-f', '-'], MANIFEST);
     const client = await connect(app);

@@ -2,6 +2,7 @@
  * `durability: strict`: all members lose their unsynced data under load, and the primary's disk is
  * destroyed. The data folder is a file system on a loop device, which is shut down without a flush.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -9,6 +10,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { processesOf } from '../../chaos/process-check.ts';
+import { keepBlockingSessions } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
@@ -52,6 +54,7 @@ test('a power loss of all members that destroys the primary', { skip }, async (t
   mount();
   rmSync(join(demo.data, 'lost+found'), { recursive: true });
   await demo.ok('up', '-d');
+  await keepBlockingSessions(demo);
   await demo.sql('CREATE TABLE steady (n INT PRIMARY KEY)');
   const login = await demo.login();
 

@@ -1,8 +1,10 @@
 /** Flow control and planned work while the primary runs DDL, or the replicas replay it. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { keepBlockingSessions } from '../../support/demo-kubectl.ts';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
 import { connectMysql } from '../../support/profile.ts';
@@ -50,14 +52,7 @@ describe('schema changes on a live cluster', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '180s');
-    await kube(
-      'patch',
-      'myc',
-      'demo',
-      '--type=merge',
-      '-p',
-      '{"spec":{"ha":{"endBlockingSessions":"none"}}}',
-    );
+    await keepBlockingSessions(demo);
   });
   afterEach(() => demo.whole(240_000));
   after(() => demo?.close());
