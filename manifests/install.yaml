@@ -6,6 +6,8 @@ metadata:
   name: backups.radondb.com
   labels:
     app.kubernetes.io/name: radondb-mysql
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   group: radondb.com
   names:
@@ -569,6 +571,8 @@ metadata:
   name: backupschedules.radondb.com
   labels:
     app.kubernetes.io/name: radondb-mysql
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   group: radondb.com
   names:
@@ -787,6 +791,8 @@ metadata:
   name: mysqlclusters.radondb.com
   labels:
     app.kubernetes.io/name: radondb-mysql
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   group: radondb.com
   names:
@@ -7026,6 +7032,8 @@ metadata:
   name: mysqldatabases.radondb.com
   labels:
     app.kubernetes.io/name: radondb-mysql
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   group: radondb.com
   names:
@@ -7284,6 +7292,8 @@ metadata:
   name: mysqlusers.radondb.com
   labels:
     app.kubernetes.io/name: radondb-mysql
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   group: radondb.com
   names:
@@ -7766,6 +7776,8 @@ metadata:
   name: restores.radondb.com
   labels:
     app.kubernetes.io/name: radondb-mysql
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   group: radondb.com
   names:

@@ -5,6 +5,8 @@ metadata:
   name: mysqlusers.radondb.com
   labels:
     app.kubernetes.io/name: radondb-mysql
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   group: radondb.com
   names:

@@ -91,6 +91,16 @@ describe('GitOps on a real kube-apiserver', { skip: await whyNoControlPlane() },
       assert.deepEqual(here?.rules, everywhere?.rules.filter(isNamespaced));
     });
 
+    it('Argo CD keeps the CRDs of the installation and of its overlay', async () => {
+      const { stdout } = await kubectl(plane, ['kustomize', `${MANIFESTS}overlays/argocd`]);
+      for (const text of [readFileSync(`${MANIFESTS}install.yaml`, 'utf8'), stdout]) {
+        const options = objectsOf(text)
+          .filter(({ kind }) => kind === 'CustomResourceDefinition')
+          .map(({ metadata }) => metadata.annotations?.['argocd.argoproj.io/sync-options']);
+        assert.deepEqual(new Set(options), new Set(['Prune=false,Delete=false']));
+      }
+    });
+
     it('clusters come before their accounts, and no manifest has a caBundle', () => {
       for (const file of SAMPLES) {
         for (const { kind, metadata } of objectsOf(

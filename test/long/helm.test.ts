@@ -95,10 +95,11 @@ describe('the Helm chart', {
     assert.equal(definitions.length, (await readdir(join(ROOT, 'manifests/crds'))).length - 1);
     for (const { metadata } of definitions) {
       assert.equal(metadata.annotations['helm.sh/resource-policy'], 'keep');
-      assert.equal(metadata.annotations['argocd.argoproj.io/sync-options'], 'Prune=false');
+      assert.equal(
+        metadata.annotations['argocd.argoproj.io/sync-options'],
+        'Prune=false,Delete=false',
+      );
       delete metadata.annotations['helm.sh/resource-policy'];
-      delete metadata.annotations['argocd.argoproj.io/sync-options'];
-      if (Object.keys(metadata.annotations).length === 0) delete metadata.annotations;
     }
     assert.deepEqual(rendered.toSorted(byId), base.toSorted(byId));
   });

@@ -44,6 +44,8 @@ export function customResourceDefinition(kind: KindDescription): JsonSchema {
     metadata: {
       name: `${kind.plural}.${API_GROUP}`,
       labels: { 'app.kubernetes.io/name': 'radondb-mysql' },
+      // Deleting a CRD deletes all its resources, and Argo CD may prune the protecting policy first.
+      annotations: { 'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false' },
     },
     spec: {
       group: API_GROUP,

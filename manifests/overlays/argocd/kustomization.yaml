@@ -10,9 +10,8 @@ patches:
       kind: CustomResourceDefinition
     patch: |-
       - op: add
-        path: /metadata/annotations
-        value:
-          argocd.argoproj.io/sync-wave: "-2"
+        path: /metadata/annotations/argocd.argoproj.io~1sync-wave
+        value: "-2"
   - target:
       labelSelector: app.kubernetes.io/part-of=radondb-mysql
     patch: |-

@@ -40,13 +40,14 @@ export function renderHelmTemplates(base: readonly Document[]): string {
     .join('---\n');
 }
 
-/** Kept when the release goes: with them every cluster would go. As templates, not in `crds/`, so that an upgrade changes them. */
+/**
+ * The CRDs survive an uninstall, because deleting them would delete every cluster. They are
+ * templates, because Helm does not upgrade the files in `crds/`.
+ */
 export function renderHelmDefinitions(definitions: readonly string[]): string {
   const texts = definitions.map((text) => {
     const document = parseDocument(text);
     document.setIn(['metadata', 'annotations', 'helm.sh/resource-policy'], 'keep');
-    // Argo CD prunes an object despite Helm's annotation.
-    document.setIn(['metadata', 'annotations', 'argocd.argoproj.io/sync-options'], 'Prune=false');
     return renderWith(document, new Map());
   });
   return `{{- if .Values.crds.install }}\n${texts.join('---\n')}{{- end }}\n`;

@@ -8,8 +8,8 @@ metadata:
   labels:
     app.kubernetes.io/name: radondb-mysql
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
 spec:
   group: radondb.com
   names:
@@ -6250,8 +6250,8 @@ metadata:
   labels:
     app.kubernetes.io/name: radondb-mysql
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
 spec:
   group: radondb.com
   names:
@@ -6735,8 +6735,8 @@ metadata:
   labels:
     app.kubernetes.io/name: radondb-mysql
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
 spec:
   group: radondb.com
   names:
@@ -6996,8 +6996,8 @@ metadata:
   labels:
     app.kubernetes.io/name: radondb-mysql
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
 spec:
   group: radondb.com
   names:
@@ -7562,8 +7562,8 @@ metadata:
   labels:
     app.kubernetes.io/name: radondb-mysql
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
 spec:
   group: radondb.com
   names:
@@ -7783,8 +7783,8 @@ metadata:
   labels:
     app.kubernetes.io/name: radondb-mysql
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
 spec:
   group: radondb.com
   names:
