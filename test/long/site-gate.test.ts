@@ -59,7 +59,12 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
     volumeDir = join(directory, 'store');
     await mkdir(volumeDir);
     process.env.RADONDB_STORE_VOLUME_DIR = volumeDir;
-    const backup = { namespace: 'shop', store: { volume: {} }, archive: { enabled: true } };
+    const backup = {
+      namespace: 'shop',
+      store: { volume: {} },
+      archive: { enabled: true },
+      recipients: [],
+    };
     const of = ({ config }) => ({ config: { ...config, backup }, credentials });
     sites = await linkedSites(directory, { east: of(primary), west: of(standby) });
     ({ source } = await serveTunnels(sites.east, sites.west, primary, credentials));
