@@ -77,7 +77,8 @@ const INSEPARABLE = [STORAGE_SCENARIOS, SITE_SCENARIOS, UPGRADE_SCENARIOS];
 const NODES = 3;
 const NAMESPACE = 'shop';
 const NAME = 'demo';
-const DEADLINE_MS = 120 * 60_000;
+const MIN_DEADLINE_MS = 120 * 60_000;
+const DEADLINE_PER_SCENARIO_MS = 5 * 60_000;
 const READY_WITHIN_S = 180;
 
 function print(text: string): void {
@@ -144,7 +145,12 @@ async function main(): Promise<number> {
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
     process.once(name, () => stop.abort(new Error(`${name} was received`)));
-  const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(DEADLINE_MS)]);
+  const queue = Array.from({ length: Number(values.times) }, () => needed).flat(2);
+  const deadlineMs = Math.max(MIN_DEADLINE_MS, queue.length * DEADLINE_PER_SCENARIO_MS);
+  const signal = AbortSignal.any([
+    stop.signal,
+    AbortSignal.timeout(Math.min(deadlineMs, 2 ** 31 - 1)),
+  ]);
   const gate = await openGate(ROOT, options, start);
   const { seed } = start;
   process.env['RADONDB_TEST_SEED'] = String(seed);
@@ -154,7 +160,6 @@ async function main(): Promise<number> {
     print(`${((performance.now() - began) / 1_000).toFixed(1).padStart(7)} s  ${what}`);
   const nodes = await startNodeCluster({ nodes: NODES, programs, signal, onStep });
   const witness = join(gate.run, 'pods');
-  const queue = Array.from({ length: Number(values.times) }, () => needed).flat(2);
   let notRun = queue.length;
   let current: Running | undefined;
   const outcomes: Outcome[] = [];
