@@ -23,6 +23,8 @@ import { replayServer } from './replay-server.ts';
 const REPORT_MS = 30_000;
 /** The store is often lost with the active site, and the lead does nothing else while it waits. */
 const ANSWER_MS = 10_000;
+/** The worker has a low priority, so it can start slowly in a busy member. */
+const START_MS = 60_000;
 /** An error becomes part of the cluster log and of the status. */
 const ERROR_LENGTH = 1_000;
 const DRAIN_POLL_MS = 200;
@@ -137,16 +139,22 @@ export class ArchiveFallback {
     };
     const before = this.#appliedAtMs;
     const silence = new AbortController();
-    const timer = setTimeout(() => {
-      this.#silentAtMs = clock.monotonicMs();
-      silence.abort(new Error(`The store did not answer within ${ANSWER_MS / 1_000} s`));
-    }, ANSWER_MS);
+    const giveUpAfter = (ms: number, problem: string): NodeJS.Timeout =>
+      setTimeout(() => {
+        this.#silentAtMs = clock.monotonicMs();
+        silence.abort(new Error(`${problem} within ${ms / 1_000} s`));
+      }, ms);
+    let timer = giveUpAfter(START_MS, 'The process that reads the archive did not start');
     const end = new AbortController();
     const within = anySignal(signal, silence.signal, end.signal);
     let stopping: Promise<void> | undefined;
     try {
       const onMessage = (progress: CatchUpProgress): void => {
         clearTimeout(timer);
+        if (progress === 'started') {
+          timer = giveUpAfter(ANSWER_MS, 'The store did not answer');
+          return;
+        }
         this.#silentAtMs = Number.NEGATIVE_INFINITY;
         if (typeof progress === 'object') this.#listed = { gtids: progress.archived, atMs };
         if (progress !== 'applying') return;

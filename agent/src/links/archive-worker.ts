@@ -32,11 +32,12 @@ export interface CatchUpResult {
 }
 
 /** `archived` is what the server lacks. After `applying`, the worker waits for any message from the agent. */
-export type CatchUpProgress = 'answered' | { readonly archived: string } | 'applying';
+export type CatchUpProgress = 'started' | 'answered' | { readonly archived: string } | 'applying';
 
 export const main: WorkerMain<CatchUpInput> = async (input, { signal, send, onMessage }) => {
   const { timeline, writer } = input;
   const store = await openStore(input.store, storeMounts(process.env));
+  send('started' satisfies CatchUpProgress);
   await store.folders(timeline, { signal });
   send('answered' satisfies CatchUpProgress);
   const sessions = new Sessions(input.mysqld);
