@@ -2,6 +2,7 @@
 
 import { hash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
 import { backupFolder } from '@radondb/api/backup';
 import { StoreError } from '../../src/store/store.ts';
 import { aManifest } from '../backups/a-backup.ts';
@@ -57,7 +58,11 @@ export class MemoryStore {
     const from = startAfter < prefix ? prefix : startAfter;
     for (const { key, bytes, modifiedMs } of this.#from(from)) {
       if (!key.startsWith(prefix)) return;
-      if (listed > 0 && listed % PAGE_KEYS === 0) this.#request('list', prefix);
+      if (listed > 0 && listed % PAGE_KEYS === 0) {
+        this.#request('list', prefix);
+        // As with a real store, the event loop turns. Node frees combined signals only then.
+        await setImmediate();
+      }
       listed += 1;
       if (key > startAfter) yield { key, bytes, modifiedMs };
     }
