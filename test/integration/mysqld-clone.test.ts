@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids, equalGtids } from '@radondb/api';
+import { mysqldLayout } from '../../agent/src/mysqld/layout.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -148,6 +149,23 @@ describe('a clone', { skip }, () => {
     await member.server.kill();
     await member.server.dropPrevious();
     assert.deepEqual(await folders(), ['mysql']);
+  });
+
+  it('is not reported as damaged because of the data that it replaced', async () => {
+    const { server } = member;
+    const crash = async () => {
+      await server.start(NEVER);
+      appendFileSync(mysqldLayout(member.directory).log, '[ERROR] [InnoDB] Assertion failure\n');
+      process.kill(server.pid, 'SIGABRT');
+      await eventually('mysqld has exited', async () => server.state === 'down');
+      return await server.damage();
+    };
+    assert.equal(await crash(), null);
+    assert.match(await crash(), /Assertion failure/);
+    await server.clone(donor.source, { signal: NEVER, beforeSwap: NOTHING });
+    assert.equal(await server.damage(), null);
+    assert.equal(await crash(), null);
+    await server.dropPrevious();
   });
 
   it('runs beside the old data, and keeps its files if mysqld dies during the last steps', async () => {

@@ -358,11 +358,7 @@ class MysqldServerAdapter implements ControlledMysqld {
           connection: (folder: string, socket?: string) => this.#connection(folder, socket),
         };
         const { unsound } = await stageClone(donor, options, context, this.#guard);
-        await this.#whileDown('replace the data', async () => {
-          await swapIn(this.#layout);
-          // The files are new, and their server was stopped cleanly.
-          await this.#marker.afterStart();
-        });
+        await this.#whileDown('replace the data', () => this.#swapIn());
         return unsound;
       } finally {
         this.#isCloning = false;
@@ -383,9 +379,15 @@ class MysqldServerAdapter implements ControlledMysqld {
           connection: (folder) => this.#connection(folder),
         }),
       );
-      await swapIn(this.#layout);
-      await this.#marker.afterStart();
+      await this.#swapIn();
     });
+  }
+
+  async #swapIn(): Promise<void> {
+    await swapIn(this.#layout);
+    // The files are new, and their server was stopped cleanly.
+    this.#errorLog.forgetCrashes();
+    await this.#marker.afterStart();
   }
 
   async removeData(): Promise<void> {

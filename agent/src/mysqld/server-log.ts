@@ -33,6 +33,12 @@ export class ServerLog {
     this.#failedFrom = crashed && (!wasUp || isRepeated) ? this.#from : null;
   }
 
+  /** Crashes on data that has been replaced say nothing about the new data. */
+  forgetCrashes(): void {
+    this.#failedFrom = null;
+    this.#lastCrashAtMs = Number.NEGATIVE_INFINITY;
+  }
+
   async damage(): Promise<string | null> {
     if (this.#failedFrom === null) return null;
     const { hint, lines } = await readLogTail(this.#file, this.#failedFrom);
