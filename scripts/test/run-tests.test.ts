@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
+import { glob, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { applyFilters, parseArguments } from '../src/testing/arguments.ts';
@@ -157,7 +157,8 @@ test('hangs', async () => {
 });`,
   });
   const { signal } = new AbortController();
-  const result = await runTestFile({ root, file: 'a.test.ts', timeoutMs: 1500, signal });
+  const options = { root, file: 'a.test.ts', timeoutMs: 1500, signal };
+  const result = await runTestFile(options, join(root, 'logs'));
   assert.deepEqual(result.problems, ['it took longer than 1.5 s and was killed']);
   assert.equal(result.failed >= 1, true);
   assert.ok(result.durationMs < 600_000, 'the child held the run up');
@@ -230,7 +231,7 @@ test('files that start whole clusters run one at a time, after the others', asyn
   const order: string[] = [];
   await runTier({
     ...{ root, tier: 'integration', isVerbose: false, signal: t.signal },
-    gate: { hasTime: () => true, record: async () => {} },
+    gate: { run: root, hasTime: () => true, record: async () => {} },
     files: [
       'test/integration/cluster/cli-a.test.ts',
       'test/integration/cluster/local-b.test.ts',
@@ -257,4 +258,16 @@ test('the directory decides the tier, and a run names the tiers that it left out
   assert.deepEqual(await listTestFiles(root, 'unit'), ['raft/test/driver/long/a.test.ts']);
   const usual = await runIn(root, ['unit']);
   assert.match(usual.stdout, /not run: .*long \(npm run test:long\)/);
+});
+
+test('only a failed file keeps the logs of its clusters', async (t) => {
+  const save = `(await import('node:fs')).mkdirSync(process.env.RADONDB_KEEP_LOGS, { recursive: true });`;
+  const root = await aRepository(t, {
+    'test/long/good.test.ts': `${save} test('a', () => {});`,
+    'test/long/bad.test.ts': `${save} test('b', () => { throw new Error('bad'); });`,
+  });
+  await runIn(root, ['long']);
+  const kept = await Array.fromAsync(glob('.build/test-results/**/*.logs', { cwd: root }));
+  assert.equal(kept.length, 1);
+  assert.match(kept[0], /bad\.test\.ts\.logs$/);
 });

@@ -1,11 +1,10 @@
 /** The steps that the tests of migrations into a local cluster share. */
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EVENTS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { connectKube } from '../../cli/src/kube/connect.ts';
-import { saveLogs } from '../chaos/save-logs.ts';
 import { MIGRATOR, query } from './migration-source.ts';
 import { DemoCluster } from './radondb-command.ts';
 
@@ -192,10 +191,7 @@ export class MigrationDemo extends DemoCluster {
     return Math.round(performance.now() - beganMs);
   }
 
-  /** Set RADONDB_KEEP_LOGS to a folder to keep the logs. */
   override async close(): Promise<void> {
-    const kept = process.env['RADONDB_KEEP_LOGS'];
-    if (kept) await saveLogs(this.folder, join(kept, basename(this.folder)));
     this.#access?.close();
     await this.#starting;
     await super.close();

@@ -37,8 +37,8 @@ export class ProcessGroup {
   readonly #closed: Promise<number | null>;
   #onText = (_text: string): void => {};
 
-  constructor(root: string, args: readonly string[], { hasChannel = false } = {}) {
-    const env = { ...process.env };
+  constructor(root: string, args: readonly string[], { hasChannel = false, variables = {} } = {}) {
+    const env: NodeJS.ProcessEnv = { ...variables, ...process.env };
     // Set when this runner itself runs in a test: the child would then speak node's own protocol.
     delete env['NODE_TEST_CONTEXT'];
     // Most of a short test's time is stripping types and compiling. Its children inherit the cache.

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import type { Gate } from './gate.ts';
 import { type FileResult, runProgram, runTestFile, SharedProcess } from './test-process.ts';
 import type { SkippedTest } from './test-record.ts';
@@ -30,7 +31,7 @@ export type RunTierOptions = {
   readonly isVerbose: boolean;
   /** A skipped test fails, unless its reason starts with `optional:`. */
   readonly failsOnSkip: boolean;
-  readonly gate: Pick<Gate, 'hasTime' | 'record'>;
+  readonly gate: Pick<Gate, 'hasTime' | 'record' | 'run'>;
   readonly print: (text: string) => void;
   readonly signal: AbortSignal;
 };
@@ -76,7 +77,8 @@ async function runOne(
     // Minutes long, and its own lines are what a person watches.
     return await runProgram({ ...process, args: ['--short'], onOutput: print });
   }
-  return await (shared?.run(process) ?? runTestFile(process));
+  return await (shared?.run(process) ??
+    runTestFile(process, join(options.gate.run, `${file}.logs`)));
 }
 
 function isRequired({ reason }: SkippedTest): boolean {

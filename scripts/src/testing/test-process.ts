@@ -34,17 +34,24 @@ export type TestProcessOptions = WatchOptions & {
 const SHARED_MAIN = fileURLToPath(new URL('shared-process-main.ts', import.meta.url));
 const REPORTER = fileURLToPath(new URL('event-reporter.ts', import.meta.url));
 
-/** Runs one test file in a process group of its own and counts what its tests did. */
-export async function runTestFile(options: TestProcessOptions): Promise<FileResult> {
-  return await countTests(options, (records) =>
-    new ProcessGroup(options.root, [
+/**
+ * Runs one test file in a process group of its own and counts what its tests did.
+ * @param logs the folder to which its clusters copy their logs, which is kept only after a failure
+ */
+export async function runTestFile(options: TestProcessOptions, logs: string): Promise<FileResult> {
+  const result = await countTests(options, (records) => {
+    const args = [
       '--test-reporter=spec',
       '--test-reporter-destination=stdout',
       `--test-reporter=${REPORTER}`,
       `--test-reporter-destination=${records}`,
       options.file,
-    ]).watch(options),
-  );
+    ];
+    const variables = { RADONDB_KEEP_LOGS: logs };
+    return new ProcessGroup(options.root, args, { variables }).watch(options);
+  });
+  if (result.failed === 0) await rm(logs, { recursive: true, force: true });
+  return result;
 }
 
 /** Runs test files one after another in one process, and starts another when that has ended. */
