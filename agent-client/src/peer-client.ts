@@ -58,6 +58,8 @@ export function createPeerClient(options: PeerClientOptions): PeerClient {
 
 /** With a health stream, pings are this many intervals apart. TCP keepalive covers the gaps. */
 const ROUNDS_WITH_STREAM = 30;
+/** The first ping of a connection includes the TLS handshake. */
+const PING_TIMEOUT_MS = 1_000;
 
 class PeerConnections {
   readonly calls = createAgentClient(
@@ -143,7 +145,7 @@ class PeerConnections {
       const before = stream();
       let answered = true;
       try {
-        await this.calls.ping(peer, { signal, timeoutMs: this.#warmMs });
+        await this.calls.ping(peer, { signal, timeoutMs: PING_TIMEOUT_MS });
       } catch (error) {
         answered = false;
         if (entry.answered)
