@@ -24,8 +24,8 @@ export function blocks(
 }
 
 /** Resolves to the exit code and to both output streams. */
-export function shell(script: string, cwd: string, env = {}) {
-  const options = { cwd, env: { ...process.env, ...env }, timeout: 240_000 };
+export function shell(script: string, cwd: string, env = {}, timeout = 240_000) {
+  const options = { cwd, env: { ...process.env, ...env }, timeout };
   return new Promise<{ code: unknown; output: string }>((resolve) => {
     execFile('bash', ['-e', '-o', 'pipefail', '-c', script], options, (error, out, err) =>
       resolve({ code: error === null ? 0 : error.code, output: out + err }),

@@ -7,6 +7,8 @@ import { shell, succeeded } from '../applications/guide.ts';
 
 const HERE = import.meta.dirname;
 const GH_OST = 'github.com/github/gh-ost/go/cmd/gh-ost';
+/** With empty caches, Go downloads and compiles every dependency. */
+const INSTALL_MS = 900_000;
 const read = (name: string) => readFileSync(join(HERE, name), 'utf8');
 
 /** For the `skip` option of a test. */
@@ -19,7 +21,9 @@ export async function whyNoClients(
 }
 
 const install = (name: string, pins: unknown, script: string) =>
-  cached(name, pins, async (folder) => succeeded(await shell(script, HERE, { TO: folder })));
+  cached(name, pins, async (folder) =>
+    succeeded(await shell(script, HERE, { TO: folder }, INSTALL_MS)),
+  );
 
 export function fetchDebezium() {
   const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
