@@ -174,6 +174,11 @@ export async function largeTable(t: TestContext, endpoint: 'binlog' | 'write', e
       t.diagnostic(
         `Outage: writes resumed after ${writer.measure().longestStallMs} ms (${ROWS} rows)`,
       );
+      // The new primary accepts writes before it has started its binlog endpoint.
+      const { ca, ...account } = binlog;
+      await demo.eventually('the binlog endpoint accepts a login', () =>
+        sql('SELECT 1', { ...account, ssl: { ca } }).then(Boolean, () => false),
+      );
     },
 
     async assertRebuiltExactly(): Promise<void> {
