@@ -43,7 +43,13 @@ export async function createBackup(
   },
 ): Promise<string> {
   const { access, terminal, waitMs } = call;
-  if ((await getCluster(access, cluster)).spec.backup === undefined) {
+  const { spec, status } = await getCluster(access, cluster);
+  // A site that is being promoted takes the backup when it is active.
+  if (status?.sites?.role === 'Standby' && spec.sites?.active !== spec.sites?.self)
+    throw new NotDoneError(
+      `${cluster} is a standby and takes no backups: create the backup at the active site, ${spec.sites?.active}`,
+    );
+  if (spec.backup === undefined) {
     const how = access.isBox
       ? `add "backup: {}" to its spec and start it with ${access.command} up -f FILE`
       : 'set spec.backup.store';
