@@ -1,5 +1,5 @@
 import { copyFile, mkdir, readdir, stat } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 
 const LARGEST_BYTES = 64 * 1024 * 1024;
 
@@ -24,4 +24,10 @@ export async function saveLogs(from: string, to: string): Promise<readonly strin
     );
   }
   return saved;
+}
+
+/** The test runner sets RADONDB_KEEP_LOGS, and deletes that folder if the file passes. */
+export async function keepLogs(folder: string): Promise<void> {
+  const kept = process.env['RADONDB_KEEP_LOGS'];
+  if (kept) await saveLogs(folder, join(kept, basename(folder)));
 }

@@ -5,13 +5,16 @@ const GUARD = `
   const { spawnSync } = require('node:child_process');
   const { rmSync } = require('node:fs');
   const [folder, command, ...args] = process.argv.slice(1);
-  process.stdin.resume().on('end', () => {
+  process.stdin.resume().on('end', async () => {
+    const { keepLogs } = await import(${JSON.stringify(import.meta.resolve('../chaos/save-logs.ts'))});
+    await keepLogs(folder).catch(() => {});
     spawnSync(command, args, { stdio: 'ignore' });
     rmSync(folder, { recursive: true, force: true });
   });`;
 
 /**
- * Runs a command and removes a folder should this process end before it calls `dismiss`, by SIGKILL too: for what lives on without it.
+ * Cleans up a detached cluster if this process ends before it calls `dismiss`, even by SIGKILL.
+ * It saves the logs in the folder, runs the command, and removes the folder.
  */
 export class CleanUpGuard {
   readonly #guard: ChildProcess;

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type MysqlCluster, parseGtidSet } from '@radondb/api';
 import { runCli } from '../../cli/test/run-cli.ts';
-import { saveLogs } from '../chaos/save-logs.ts';
+import { keepLogs } from '../chaos/save-logs.ts';
 import { CleanUpGuard } from './clean-up-guard.ts';
 import { Profile, type ProfileOptions } from './profile.ts';
 import type { Login } from './steady-writer.ts';
@@ -137,10 +137,8 @@ export class DemoCluster {
     explain: async () => (await this.inProcess('status')).out,
   });
 
-  /** The test runner sets RADONDB_KEEP_LOGS, and deletes that folder if the file passes. */
   async close(): Promise<void> {
-    const kept = process.env['RADONDB_KEEP_LOGS'];
-    if (kept) await saveLogs(this.folder, join(kept, basename(this.folder)));
+    await keepLogs(this.folder);
     await this.run('down', '--delete');
     rmSync(this.folder, { recursive: true, force: true });
     this.#guard.dismiss();
