@@ -124,6 +124,7 @@ export async function promoteAndRejoin(sites: TwoSites): Promise<string> {
   assert.ok(lost.length > 0, 'the cut link must have cost writes');
   assert.deepEqual(new Set(reported), new Set(lost));
 
+  await former.waitFor('it has diverged', (it) => it.status.sites.diverged);
   await former.box.ok('site', 'discard', former.name, '--accept-data-loss', '--timeout', '120s');
   await sites.converged();
   const { unavailableMs } = first.lastFailover ?? {};

@@ -308,8 +308,9 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     };
     await sleep(2_000);
     sites.mendLink();
-    const { sites: status } = await east.until('it has diverged', (it) => it.sites?.diverged);
-    const diverged = parseGtidSet(status!.diverged!.gtids);
+    // `site discard` reads the MysqlCluster, which the controller updates after the local status.
+    const { status } = await east.waitFor('it has diverged', (it) => it.status.sites.diverged);
+    const diverged = parseGtidSet(status.sites.diverged.gtids);
     const wasArchived = (await archivedOf(diverged)) !== '';
     await command(east, 'site', 'discard', 'east', '--accept-data-loss', '--timeout', '120s');
     await switchTo(east);
@@ -323,7 +324,8 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   });
 
   it('restores from that timeline without the discarded transactions', async () => {
-    await command(east, 'backup', 'create', 'east');
+    await assert.rejects(command(west, 'backup', 'create', 'west', '--timeout', '10s'), /takes no/);
+    await command(east, 'backup', 'create', 'east', '--timeout', '300s');
     await write(east);
     const rows = await query(east, 'SELECT n FROM app.t');
     const now = new Date();

@@ -166,6 +166,7 @@ describe('a standby that may become production', {
     sites.mendLink();
     await reports(east, 'Diverged');
     await servesReads(east, false);
+    await east.waitFor('it has diverged', (it) => it.status.sites.diverged);
     await command(east, 'site', 'discard', 'east', '--accept-data-loss', '--timeout', '90s');
     await servesReads(east, true);
     await sites.switch();
