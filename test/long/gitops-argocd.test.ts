@@ -176,11 +176,12 @@ describe('Argo CD', { skip: hasGo ? await whyNoControlPlane() : 'go is not on PA
     }
   });
 
-  it('sees the samples become Healthy without drift', async () => {
+  it('sees the samples become Healthy without drift', async (t) => {
     const token = await run(['create', 'token', '-n', 'radondb-system', 'radondb-controller']);
     const kubeconfig = await plane.kubeconfigFor({ token: token.trim() });
     const controller = startController(kubeconfig, { RADONDB_WEBHOOK_CERTIFICATES: 'external' });
     cleanUps.push(() => controller.kill('SIGKILL'));
+    t.after(() => t.passed || t.diagnostic(controller.log().slice(-8_000)));
     for (const namespace of NAMESPACES) {
       const node = new FakeNodes(plane, namespace);
       node.accounts = () =>
