@@ -147,6 +147,31 @@ test('findings, gauges and connections end with the run; counters continue', asy
   assert.match(await registry.metrics(), /^example_total 2$/m);
 });
 
+test('work that outlives its run reports nothing, and does not break the next run', async () => {
+  const registry = new Registry();
+  const host = new TaskHost({ registry });
+  const level = { name: 'example_level', help: 'A gauge.' };
+  const contexts = [];
+  const task = host.supervised({
+    name: 'example',
+    metrics: [level],
+    async run(_signal, context) {
+      contexts.push(context);
+      context.gauge(level).set(7);
+      assert.match(await registry.metrics(), /^example_level 7$/m);
+    },
+  });
+  const { signal } = new AbortController();
+  await task.run(signal);
+  const [ended] = contexts;
+  ended.gauge(level).set(1);
+  ended.setReport({ warmth: { percent: 100 } });
+  ended.setFindings([{ type: 'Example' }]);
+  assert.deepEqual([host.reported(), host.findings([])], [{}, []]);
+  assert.doesNotMatch(await registry.metrics(), /example_level/);
+  await task.run(signal);
+});
+
 test('a failing task becomes a finding that names the task and the error', () => {
   const [finding] = new TaskHost({}).findings([
     { name: 'healthy', failures: 3, error: null },

@@ -58,6 +58,8 @@ export class TaskHost {
     const { config, clock, log, view, peers, mysqld, registry } = this.#parts;
     const sql = new Sessions(mysqld);
     const gauges = new Set<string>();
+    // An aborted `sql.use` returns before its callback does, which may then still report.
+    let hasEnded = false;
     const optionsOf = (metric: TaskMetric) => {
       if (!task.metrics?.includes(metric))
         throw new Error(`${metric.name} is not listed in the metrics of the task`);
@@ -82,10 +84,15 @@ export class TaskHost {
         server: this.#parts.server,
         disconnections: this.#parts.disconnections,
         sql,
-        setFindings: (findings) => void this.#findings.set(task.name, findings),
-        setReport: (fields) => void this.#reports.set(task.name, fields),
+        setFindings: (findings) => {
+          if (!hasEnded) this.#findings.set(task.name, findings);
+        },
+        setReport: (fields) => {
+          if (!hasEnded) this.#reports.set(task.name, fields);
+        },
         reported: () => this.reported(),
         gauge: (metric) => {
+          if (hasEnded) return new Gauge({ ...metric, registers: [] });
           const known = gauges.has(metric.name) ? registry.getSingleMetric(metric.name) : null;
           const gauge = known instanceof Gauge ? known : new Gauge(optionsOf(metric));
           gauges.add(metric.name);
@@ -98,6 +105,7 @@ export class TaskHost {
         },
       });
     } finally {
+      hasEnded = true;
       signal.removeEventListener('abort', disconnect);
       disconnect();
       this.#findings.delete(task.name);
