@@ -14,6 +14,7 @@ import {
   lastOpened,
   type Primaryship,
   quorumOf,
+  wantedVoters,
 } from './cluster-log.ts';
 import { crashDelayMs } from './crash-delay.ts';
 import { timeoutExtensionMs } from './lateness.ts';
@@ -452,8 +453,14 @@ function leadershipToPrimary(
     sight.disconnectedMs === null &&
     sight.silentMs < 500 &&
     // A leader change interrupts the lease briefly, but for much longer on an overloaded machine.
-    timeoutExtensionMs(sight.lateMs ?? 0) === 0;
+    (timeoutExtensionMs(sight.lateMs ?? 0) === 0 || blocksVoterChange(view));
   if (name === view.self || !isHealthy || view.leaderForMs < 1_000 || view.phaseForMs < 500)
     return PRIMARY_IS_UP;
   return { do: 'transfer-leadership', to: name };
+}
+
+/** Only a primary that leads raft adds a voter, and a leader never removes itself (membership.ts). */
+function blocksVoterChange({ state, self }: LeaderView): boolean {
+  const wanted = wantedVoters(state);
+  return !wanted.includes(self) || wanted.some((name) => !state.config.voters.includes(name));
 }

@@ -52,6 +52,22 @@ suite('the leader of an open cluster', () => {
     assert.notEqual(decisions[1], 'transfer-leadership');
   });
 
+  test('transfers it despite the delays if a change of voters cannot finish otherwise', () => {
+    const decide = (voters: string, wanted: string) => {
+      const view = whenA({ health: aHealth({ serving: 1 }), lateMs: 400 });
+      const state = {
+        ...view.state,
+        config: { ...view.state.config, voters: [...voters] },
+        settings: { ...view.state.settings, wanted: [...wanted] },
+      };
+      return coordinate({ ...view, state }).do;
+    };
+    assert.equal(decide('AB', 'ABC'), 'transfer-leadership');
+    assert.equal(decide('ABC', 'AC'), 'transfer-leadership');
+    assert.equal(decide('A', 'A'), 'transfer-leadership');
+    assert.equal(decide('ABC', 'AB'), 'wait');
+  });
+
   for (const [what, sight, cause] of [
     ['its mysqld has exited', { health: aHealth({ mysqld: 'exited' }) }, /mysqld of A exited/],
     ['its mysqld is down', { health: aHealth({ mysqld: 'down' }) }, /is down/],

@@ -152,5 +152,8 @@ export function reportMembership(
   reason: string,
   message: string,
 ): void {
-  context.findings.report({ type: 'MembersAsWanted', status: 'False', reason, message });
+  context.findings.report(
+    { type: 'MembersAsWanted', status: 'False', reason, message },
+    { updatesMessage: true },
+  );
 }
