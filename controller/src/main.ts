@@ -1,13 +1,14 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
 import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
-import { compileParsers, dropUnwritable } from '@radondb/api';
+import { dropUnwritable } from '@radondb/api';
 import { createKubeClient, createRuntimeMetrics, createTransport, runElected } from '@radondb/kube';
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 /** The controller: wiring, signals and exit codes only. */
 import { anySignal, ConfigError, loggedErr } from '@radondb/runtime';
 import { type Logger, pino } from 'pino';
 import { collectDefaultMetrics, Registry } from 'prom-client';
+import { compileSchemas } from './compile-schemas.ts';
 import { readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
@@ -27,7 +28,6 @@ async function main(): Promise<number> {
   setFlagsFromString('--no-maglev');
   // By default, the heap may grow to several times the size of the caches between collections.
   setFlagsFromString('--heap-growing-percent=20');
-  compileParsers(true);
   let settings: Settings;
   try {
     settings = readSettings(process.argv.slice(2), process.env);
@@ -54,6 +54,7 @@ async function main(): Promise<number> {
 
 async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promise<void> {
   const { operator, instance, listen } = settings;
+  compileSchemas();
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
   const metrics = createRuntimeMetrics(registry);

@@ -73,6 +73,14 @@ spec:
               memory: 128Mi
             limits:
               memory: 320Mi
+          # On a busy node, loading the code and compiling the schemas can take over a minute.
+          startupProbe:
+            httpGet:
+              path: /healthz
+              port: health
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 150
           livenessProbe:
             httpGet:
               path: /healthz

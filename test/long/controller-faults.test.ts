@@ -23,6 +23,7 @@ import { waiting } from '../support/wait.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const STEP_CLOCK = new URL('../integration/controller/step-clock.mjs', import.meta.url).href;
+const LOG_COMPILATIONS = import.meta.resolve('../integration/controller/log-compilations.mjs');
 const RIGHTS = ['service-account', 'cluster-role', 'cluster-role-binding', 'role', 'role-binding'];
 const NAMESPACE = 'shop';
 const WITHIN_MS = 90_000;
@@ -264,6 +265,18 @@ describe('the controller and faults', { skip: await whyNoControlPlane() }, () =>
     await until('all members run with it', configured);
     assert.deepEqual(happened(), inTurn);
     assert.ok(second.log().includes('"msg":"reconciled"'));
+  });
+
+  it('compiles its large schemas before it has a lease to renew', async (t) => {
+    const controller = start(direct, { NODE_OPTIONS: `--import=${LOG_COMPILATIONS}` });
+    await change();
+    await until('all members run with it', configured);
+    const [asCandidate, asLeader] = controller
+      .log()
+      .split('"msg":"leader changed"')
+      .map((part) => [...part.matchAll(/^compiled (\d+)/gm)].map((it) => Number(it[1])));
+    t.diagnostic(JSON.stringify({ asCandidate, asLeader }));
+    assert.ok(Math.max(...asLeader) < Math.max(...asCandidate) / 5);
   });
 
   it('the wall clock is set two hours on and back again', async () => {

@@ -249,6 +249,14 @@ spec:
               containerPort: 8080
               protocol: TCP
           resources: {{- toYaml .Values.controller.resources | nindent 12 }}
+          # On a busy node, loading the code and compiling the schemas can take over a minute.
+          startupProbe:
+            httpGet:
+              path: /healthz
+              port: health
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 150
           livenessProbe:
             httpGet:
               path: /healthz
