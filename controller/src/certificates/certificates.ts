@@ -12,6 +12,7 @@ import {
   type KeyAndCertificate,
   validFor,
 } from '@radondb/kube/x509';
+import { Turn } from '@radondb/runtime';
 import { contentDigest } from '../content-digest.ts';
 import { type AuthorityStep, type CertificateDecision, decideCertificates } from './decide.ts';
 import { readCertificate } from './facts.ts';
@@ -87,18 +88,38 @@ export function planCertificates(
   });
 }
 
+interface RenewalOptions {
+  /** Further keys of the authority's Secret. An empty text removes a key. */
+  readonly changes?: SecretTexts;
+  /** The UIDs of the pods whose agents are not known to reload certificates. */
+  readonly pods?: readonly string[];
+  readonly signal?: AbortSignal;
+}
+
+const renewals = new Turn();
+
 /**
- * The new content of both Secrets.
- * @param more.changes further keys of the authority's Secret; an empty text removes a key
- * @param more.pods UIDs of the pods whose agents are not known to reload certificates
+ * Returns the new content of both Secrets. Clusters take turns, because encoding certificates for
+ * many of them at once keeps the event loop too busy to renew the controller's lease.
  */
 export async function renewCertificates(
   cluster: Cluster,
   secrets: CertificateSecrets,
   decision: CertificateDecision,
   nowMs: number,
-  more: { readonly changes?: SecretTexts; readonly pods?: readonly string[] } = {},
+  more: RenewalOptions = {},
 ): Promise<CertificateSecrets> {
+  return await renewals.take(() => renew(cluster, secrets, decision, nowMs, more));
+}
+
+async function renew(
+  cluster: Cluster,
+  secrets: CertificateSecrets,
+  decision: CertificateDecision,
+  nowMs: number,
+  more: RenewalOptions,
+): Promise<CertificateSecrets> {
+  more.signal?.throwIfAborted();
   const { rotation } = decision;
   const authority: Record<string, string> = {
     ...secrets.authority,

@@ -181,3 +181,16 @@ suite('certificates of a cluster', () => {
     assert.equal(secrets.authority['ca.crt'], half.authority['ca.crt']);
   });
 });
+
+test('clusters get their certificates one at a time, and none after the lease is lost', async () => {
+  const lease = new AbortController();
+  const renewals = Array.from({ length: 12 }, () =>
+    renewCertificates(CLUSTER, NONE, plan(NONE, NOW), NOW, { signal: lease.signal }),
+  );
+  const settled = Promise.allSettled(renewals);
+  await renewals[0];
+  lease.abort();
+  const issued = (await settled).filter(({ status }) => status === 'fulfilled');
+  // The second one may already have begun.
+  assert.ok(issued.length <= 2, `${issued.length} clusters got certificates`);
+});

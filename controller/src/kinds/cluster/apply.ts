@@ -247,7 +247,7 @@ async function renew(
     },
     decision,
     observation.nowMs,
-    { changes, pods },
+    { changes, pods, signal: step.signal },
   );
   // The CA is stored first, because the members' certificates are useless without it.
   await replace(step, authoritySecret(owner, made.authority));
