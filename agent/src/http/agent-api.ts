@@ -107,11 +107,15 @@ function requireCaller(request: Request): Caller {
   throw new ApiFailureError(403, 'FORBIDDEN', message);
 }
 
+/** A normal cancellation. For example, a leader stops waiting for promises once it has enough. */
+class CallerGoneError extends Error {}
+
 /** Aborts when the connection closes before the answer has been sent. */
 function goneSignal(response: Response): AbortSignal {
   const controller = new AbortController();
   const gone = (): void => {
-    if (!response.writableFinished) controller.abort(new Error('the caller disconnected'));
+    if (!response.writableFinished)
+      controller.abort(new CallerGoneError('the caller disconnected'));
   };
   // If the caller disconnected while the body was parsed, 'close' has already been emitted.
   if (response.destroyed || response.closed) gone();
@@ -123,7 +127,8 @@ function goneSignal(response: Response): AbortSignal {
 function answerFailure(log: EventLog | undefined) {
   return (error: unknown, request: Request, response: Response, _next: NextFunction): void => {
     const { status, body, unexpected } = describeFailure(error);
-    if (unexpected)
+    const cause = error instanceof Error && error.name === 'AbortError' ? error.cause : error;
+    if (unexpected && !(cause instanceof CallerGoneError))
       log?.warn({ error, method: request.method, path: request.path }, 'agent API request failed');
     if (response.headersSent || response.destroyed) {
       response.destroy();

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { after, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol';
 import { BODY_LIMIT_BYTES } from '../../src/http/agent-api.ts';
 import { A_PROMISE_REQUEST, aHealth, aMember, aPromise, aReport } from './a-member.ts';
@@ -208,6 +210,28 @@ describe('the agent API', { skip: NO_OPENSSL }, () => {
       });
       assert.equal(answer.status, status);
       assert.deepEqual(answer.json(), { code, message: 'it says why', details: ['demo-2'] });
+    });
+  }
+
+  for (const [what, fail, warnings] of [
+    ['its cancellation is not logged', (signal) => signal.throwIfAborted(), 0],
+    ['an aborted wait is not logged', (signal) => sleep(1, null, { signal }), 0],
+    ['another error is logged', () => Promise.reject(new Error('disk full')), 1],
+  ]) {
+    test(`after a caller has disconnected, ${what}`, async (t) => {
+      const log = { debug() {}, info() {}, warn: t.mock.fn() };
+      const gone = Promise.withResolvers();
+      async function promise(_request, { signal, response }) {
+        response.socket.destroy();
+        await once(signal, 'abort');
+        gone.resolve();
+        await fail(signal);
+      }
+      const { listener } = await aMember(t, server, { deps: { promise }, log });
+      await assert.rejects(send(listener.port, peer, { path: '/v1/promise', body }));
+      await gone.promise;
+      await send(listener.port, peer, { method: 'GET', path: '/v1/status' });
+      assert.equal(log.warn.mock.callCount(), warnings);
     });
   }
 
