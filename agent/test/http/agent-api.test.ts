@@ -228,7 +228,8 @@ describe('the agent API', { skip: NO_OPENSSL }, () => {
         await fail(signal);
       }
       const { listener } = await aMember(t, server, { deps: { promise }, log });
-      await assert.rejects(send(listener.port, peer, { path: '/v1/promise', body }));
+      const sent = send(listener.port, peer, { path: '/v1/promise', body });
+      await assert.rejects(sent, /socket hang up|ECONNRESET/);
       await gone.promise;
       await send(listener.port, peer, { method: 'GET', path: '/v1/status' });
       assert.equal(log.warn.mock.callCount(), warnings);
