@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { TlsMaterial } from '@radondb/agent-client';
 import { clientBundle, proxyTlsFiles, TLS_FILES } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
+import { readText } from '@radondb/runtime/files';
 import type { ClusterLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import type { TlsFiles } from '../pki/pki.ts';
@@ -74,14 +75,17 @@ export async function saveClusterSecrets(
     certFile: join(folder, 'tls.crt'),
     keyFile: join(folder, 'tls.key'),
   };
-  await writeFileAtomic(tls.caFile, caPem);
-  await writeFileAtomic(files.caFile, mysqlCaPem);
-  await writeFileAtomic(tls.keyFile, operator.keyPem, { mode: 0o600 });
-  await writeFileAtomic(tls.certFile, operator.certPem);
+  await writeIfChanged(tls.caFile, caPem);
+  await writeIfChanged(files.caFile, mysqlCaPem);
+  await writeIfChanged(tls.keyFile, operator.keyPem, 0o600);
+  await writeIfChanged(tls.certFile, operator.certPem);
   const login = { ...application, host: LOOPBACK, port: primaryPort, caFile: files.caFile };
-  await writeFileAtomic(files.clientFile, clientCnf(login), { mode: 0o600 });
-  await writeFileAtomic(files.credentialsFile, `${JSON.stringify(application, null, 2)}\n`, {
-    mode: 0o600,
-  });
+  await writeIfChanged(files.clientFile, clientCnf(login), 0o600);
+  await writeIfChanged(files.credentialsFile, `${JSON.stringify(application, null, 2)}\n`, 0o600);
   return tls;
+}
+
+/** This runs for every change to the cluster, and `radondb status` lags until it has finished. */
+async function writeIfChanged(path: string, text: string, mode = 0o644): Promise<void> {
+  if ((await readText(path)) !== text) await writeFileAtomic(path, text, { mode });
 }
