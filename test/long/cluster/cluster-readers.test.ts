@@ -137,6 +137,13 @@ describe('readers beside three voters', { skip }, () => {
     process.kill((await demo.member(primary)).local.mysqldPid ?? 0, 'SIGKILL');
     await demo.eventually('another epoch', async () => ((await demo.status()).epoch ?? 0) > epoch);
     assert.notEqual((await demo.status()).primary, READER);
+    await demo.sql('create table app.after_failover (n int)');
+    // A reader that has applied a transaction that reached no voter is rebuilt first.
+    await demo.eventually(
+      'the reader has applied a transaction of the new primary',
+      async () => (await onReader("SHOW TABLES LIKE 'after_failover'")).length === 1,
+      { withinMs: 180_000, retry: true },
+    );
     await keepsUp();
     await declare({ replicas: 1 }, '4/4');
   });
