@@ -6,6 +6,7 @@ export * from './client/answers.ts';
 export * from './client/api-error.ts';
 export { createKubeClient } from './client/kube-client.ts';
 export * from './client/paths.ts';
+export { retryThrottled } from './client/retry-throttled.ts';
 export { createTransport, type Transport } from './client/transport.ts';
 export { refusal } from './client/watch.ts';
 export type { WriteGuard } from './client/write-guard.ts';

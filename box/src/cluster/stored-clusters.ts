@@ -4,11 +4,14 @@ import { SCRATCH_LABEL } from '@radondb/api/v1';
 import type { KubeClient } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 
+/** After a start, kube-apiserver rejects lists until its watch cache is initialized. */
+const LIST_WITHIN_MS = 60_000;
+
 export async function storedClusters(
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<readonly MysqlCluster[]> {
-  const { items } = await client.list(MYSQL_CLUSTERS, {}, { signal });
+  const { items } = await client.list(MYSQL_CLUSTERS, {}, { signal, timeoutMs: LIST_WITHIN_MS });
   return items as unknown as readonly MysqlCluster[];
 }
 

@@ -1,4 +1,4 @@
-import { createKubeClient, createTransport, type KubeClient } from '@radondb/kube';
+import { createKubeClient, createTransport, type KubeClient, retryThrottled } from '@radondb/kube';
 import type { ApiAddress } from './supervise.ts';
 
 /** A client of an API server whose token and certificate are known. */
@@ -15,5 +15,8 @@ export function clientOf(api: Pick<ApiAddress, 'url' | 'token' | 'caPem'>): {
     credentials: () => Promise.resolve(credentials),
     refresh: () => {},
   });
-  return { client: createKubeClient({ transport }), close: () => transport.close() };
+  return {
+    client: createKubeClient({ transport: retryThrottled(transport) }),
+    close: () => transport.close(),
+  };
 }

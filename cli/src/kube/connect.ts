@@ -5,7 +5,13 @@ import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { commandName } from '@radondb/box';
-import { createKubeClient, createTransport, type KubeClient, type Transport } from '@radondb/kube';
+import {
+  createKubeClient,
+  createTransport,
+  type KubeClient,
+  retryThrottled,
+  type Transport,
+} from '@radondb/kube';
 import {
   connectByKubeconfig,
   type KubeconfigConnection,
@@ -60,7 +66,7 @@ export async function connectKube(
       { cause: error },
     );
   }
-  const transport = createTransport(connection);
+  const transport = retryThrottled(createTransport(connection));
   const { config } = connection;
   const named = config.getContextObject(config.getCurrentContext())?.namespace ?? 'default';
   const namespace = options.namespace ?? named;
