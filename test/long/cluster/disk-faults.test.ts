@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { MEMBER_PORTS } from '@radondb/api';
+import { containsGtids, MEMBER_PORTS, parseGtidSet } from '@radondb/api';
 import { timeoutSignal } from '@radondb/runtime';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { connectMysql } from '../../support/profile.ts';
@@ -73,10 +73,21 @@ async function aClusterOnVolumes(t, profile) {
 
 test('writes continue when a volume hangs, with the production settings', { skip }, async (t) => {
   const { demo, volumes, login } = await aClusterOnVolumes(t, { settings: 'production' });
+  // The members report at different moments, so their GTID sets differ while the writer runs.
+  const caughtUp = async () => {
+    const executed = (await demo.sql('SELECT @@gtid_executed')).replaceAll('\\n', '');
+    const hasAll = (it) =>
+      containsGtids(parseGtidSet(it.gtidExecuted ?? ''), parseGtidSet(executed));
+    const isCaughtUp = async () => {
+      const { readyMembers, members } = await demo.status();
+      return readyMembers === '3/3' && members.every(hasAll);
+    };
+    await demo.eventually('all members have caught up', isCaughtUp, WITHIN_MS);
+  };
+  await demo.whole();
   const writer = await steadyWriter(login);
   try {
     for (const role of ['replica', 'primary']) {
-      await demo.whole();
       const { name } = (await demo.status()).members.find((it) => it.role === role);
       writer.measure();
       volumes[name].hang();
@@ -91,12 +102,13 @@ test('writes continue when a volume hangs, with the production settings', { skip
       await writer.writes(100);
       t.diagnostic(`a hung ${role} paused writes for ${writer.measure().longestStallMs} ms`);
       volumes[name].thaw();
+      await caughtUp();
     }
-    await demo.whole();
   } finally {
     for (const volume of Object.values(volumes)) volume.thaw();
     await writer.close();
   }
+  await demo.whole();
   writer.assertStored(await demo.sql('SELECT n FROM steady'));
 });
 
