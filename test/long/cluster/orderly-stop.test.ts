@@ -183,9 +183,11 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
     const { mysqldPid } = (await demo.member('demo-0')).local;
     const stops = () => timesLogged('demo-0', 'agent is shutting down');
     const before = await stops();
+    // Load the command first: the stop must begin before the agent declares mysqld hung, after 1 s.
+    await demo.read('down', '--help');
     await assertArchivedBy(t, async () => {
       process.kill(mysqldPid, 'SIGSTOP');
-      const down = demo.run('down');
+      const down = demo.inProcess('down');
       await demo.eventually('the stop', async () => (await stops()) > before);
       await sleep(1_500);
       process.kill(mysqldPid, 'SIGCONT');
