@@ -84,6 +84,27 @@ suite('a primary without a lease (I7)', () => {
     assert.deepEqual(closed(harness), ['Failover 3']);
   });
 
+  test('is shut down cleanly if the lease returns soon after its agent began to stop', async (t) => {
+    const { server, member, file, raft } = await aPausedPrimary(t);
+    const stopped = member.stop();
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    assert.deepEqual([server.state, server.stopped], ['up', true]);
+    raft.reachable = true;
+    await stopped;
+    assert.deepEqual([server.calls('stop'), server.calls('kill')], [1, 0]);
+    assert.equal(file.record.stoppedAndSynced, true);
+  });
+
+  test('is not resumed if another epoch begins while its agent stops', async (t) => {
+    const { server, member, raft } = await aPausedPrimary(t);
+    const stopped = member.stop();
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    raft.commit(revoke(3));
+    raft.reachable = true;
+    await stopped;
+    assert.deepEqual([server.state, server.calls('resumeProcess')], ['down', 0]);
+  });
+
   test('is killed when its agent stops', async (t) => {
     const { server, member, file } = await aPausedPrimary(t);
     await member.stop();

@@ -11,6 +11,8 @@ const NOTICEABLE_MS = 100;
 /** Time for a health report to reach the proxies, so that they send no more clients here. */
 const REPORT_MS = 10;
 const DISCONNECT_MS = 2_000;
+/** Long enough to elect another raft leader. */
+const LEASE_BEFORE_STOP_MS = 3_000;
 
 /** If the signal aborts, mysqld stays paused: the promise of the next epoch or `stop` ends it. */
 export async function pausePrimary(
@@ -54,20 +56,29 @@ export async function pausePrimary(
   }
 }
 
-/** For an agent that is stopping: mysqld must either run, to shut down cleanly, or be killed. */
+/**
+ * For an agent that is stopping: mysqld must either run, to shut down cleanly, or be killed. Most
+ * pauses are brief, and a kill costs a crash recovery and the end of the binlog archive, so mysqld
+ * first stays paused for a while.
+ */
 export async function endPause(
   context: Needs<
-    'cluster' | 'config' | 'file' | 'lease' | 'primaryState' | 'server' | 'supervisor'
+    'clock' | 'cluster' | 'config' | 'file' | 'lease' | 'primaryState' | 'server' | 'supervisor'
   >,
 ): Promise<void> {
-  const { cluster, supervisor, primaryState } = context;
-  const epoch = liveEpoch(supervisor.paused, context.server);
-  if (epoch === null) return;
-  const { proposedVersion } = primaryState;
-  const step = stepAfter(context, epoch, 0);
-  const isSafe = step === 'wait' && !canBeReplaced({ state: cluster.state, proposedVersion });
-  if (step === 'resume' || isSafe) supervisor.resume();
-  else await supervisor.kill('LeaseLost');
+  const { clock, cluster, supervisor, primaryState } = context;
+  const untilMs = clock.monotonicMs() + LEASE_BEFORE_STOP_MS;
+  for (;;) {
+    const epoch = liveEpoch(supervisor.paused, context.server);
+    if (epoch === null) return;
+    const { proposedVersion } = primaryState;
+    const step = stepAfter(context, epoch, 0);
+    const isSafe = step === 'wait' && !canBeReplaced({ state: cluster.state, proposedVersion });
+    if (step === 'resume' || isSafe) return supervisor.resume();
+    if (step !== 'wait' || clock.monotonicMs() >= untilMs)
+      return await supervisor.kill('LeaseLost');
+    await sleep(POLL_MS);
+  }
 }
 
 function stepAfter(
