@@ -46,6 +46,26 @@ export async function startSlowReadCluster(cleanUps: (() => Promise<unknown>)[])
     const value = new RegExp(`^${metricName}(?:\\{.*\\})? (\\S+)$`, 'm').exec(text)?.[1];
     return value === undefined ? undefined : Number(value);
   };
+  /** Recovery of a table that has just grown reads many thousands of pages, one at a time. */
+  const awaitCheckpoint = async (name) => {
+    const connection = await connectMysql({ ...login, port: (await member(name)).local.mysqlPort });
+    const lsn = async (kind) => {
+      const [[row]] = await connection.query(
+        `SHOW GLOBAL STATUS LIKE 'Innodb_redo_log_${kind}_lsn'`,
+      );
+      return Number(row.Value);
+    };
+    try {
+      const current = await lsn('current');
+      await demo.eventually(
+        'a checkpoint',
+        async () => (await lsn('checkpoint')) >= current,
+        180_000,
+      );
+    } finally {
+      connection.destroy();
+    }
+  };
   return {
     ...{ demo, box, login, status, member, metric },
     pagesRead: (name) => metric(name, 'mysql_global_status_innodb_pages_read'),
@@ -60,6 +80,7 @@ export async function startSlowReadCluster(cleanUps: (() => Promise<unknown>)[])
     limitReads: async (name, slowMs) => limit((await member(name)).local.mysqldPid, slowMs),
     /** Kills a replica's mysqld. The next one reads one page every `slowMs`. */
     async restartCold(name, slowMs) {
+      await awaitCheckpoint(name);
       const before = (await member(name)).local.mysqldPid;
       const known = new Set(processesOf(demo.data).map(({ pid }) => pid));
       process.kill(before, 'SIGKILL');
