@@ -11,8 +11,8 @@ export interface Asked {
   readonly body: string;
 }
 
-/** An answer's status and document. */
-export type Answer = readonly [status: number, body: object];
+/** The status, body and extra headers of a response. */
+export type Answer = readonly [status: number, body: object, headers?: object];
 
 /** A refusal as the API server writes one. */
 export function refusal(code: number, reason: string, message = reason): Answer {
@@ -33,8 +33,8 @@ export async function fakeApi(
       const body = Buffer.concat(chunks).toString('utf8');
       const answered = answer({ method, url: new URL(url, 'http://api'), body });
       if (answered === null) return void request.socket.destroy();
-      const [status, document] = answered;
-      response.writeHead(status, { 'content-type': 'application/json' });
+      const [status, document, headers] = answered;
+      response.writeHead(status, { 'content-type': 'application/json', ...headers });
       response.end(JSON.stringify(document));
     });
   });

@@ -71,3 +71,12 @@ test('a request that nobody takes up can be withdrawn by the line that is shown'
   const withdraw = `kubectl annotate myc demo radondb.com/rebuild- -n shop --kubeconfig ${kubeconfig}`;
   assert.ok(err.includes(withdraw), err);
 });
+
+test('a command repeats its first request if the API server throttles it', async (t) => {
+  const throttled = [[...refusal(429, 'TooManyRequests'), { 'retry-after': '1' }]];
+  const answer = troubled();
+  const kubeconfig = await fakeApi(t, (asked) => throttled.shift() ?? answer(asked));
+  const { code, out, err } = await runCli(['scale', 'demo', '5', '--kubeconfig', kubeconfig]);
+  assert.equal(code, 0, err);
+  assert.match(out, /5 members, all of them ready/);
+});
