@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
-import type { EventLog } from '@radondb/runtime';
+import { type EventLog, Turn } from '@radondb/runtime';
 
 export interface TlsFilePaths {
   readonly caFile: string;
@@ -38,10 +38,10 @@ export class TlsFiles {
   readonly #log: EventLog | undefined;
   readonly #timer: NodeJS.Timeout;
   readonly #listeners = new Set<(material: TlsMaterial) => void>();
+  readonly #reloads = new Turn();
   #material: TlsMaterial;
   #lastFingerprint = '';
   #lastWarning = '';
-  #isRefreshing = false;
 
   /**
    * Reads the files synchronously, so use it only at startup.
@@ -69,12 +69,15 @@ export class TlsFiles {
 
   /**
    * Reloads the files if they have changed. Unreadable or mismatched files are logged once and
-   * retried at the next poll.
+   * retried at the next poll. A call waits for any reload in progress and then checks again,
+   * because that reload may have read older files.
    * @returns whether the current files are in use
    */
   async refresh(): Promise<boolean> {
-    if (this.#isRefreshing) return false;
-    this.#isRefreshing = true;
+    return await this.#reloads.take(() => this.#reload());
+  }
+
+  async #reload(): Promise<boolean> {
     try {
       const fingerprint = await this.#fingerprint();
       if (fingerprint === this.#lastFingerprint) return true;
@@ -98,8 +101,6 @@ export class TlsFiles {
       }
       this.#lastWarning = why;
       return false;
-    } finally {
-      this.#isRefreshing = false;
     }
   }
 

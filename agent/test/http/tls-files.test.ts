@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { createPeerClient, TlsFiles } from '@radondb/agent-client';
@@ -52,6 +52,16 @@ describe('TLS files', { skip: NO_OPENSSL }, () => {
     await files.refresh();
     assert.equal(changes, 2);
     files.close();
+  });
+
+  test('a refresh during a poll waits, and loads files that the poll did not see', async (t) => {
+    const { paths, put, first, second } = aRotation('overlap', 'member/demo-0');
+    const files = new TlsFiles(paths, { pollMs: 3_600_000 });
+    t.after(() => files.close());
+    put(second);
+    files.onChange(() => put(first));
+    assert.deepEqual(await Promise.all([files.refresh(), files.refresh()]), [true, true]);
+    assert.deepEqual(files.current().cert, readFileSync(first.certFile));
   });
 
   test('an unusable file causes an error at startup', () => {
