@@ -11,6 +11,8 @@ export interface BackupConfig {
   readonly archive: { readonly enabled: boolean; readonly intervalMs: number };
   /** age public keys. Empty if nothing is encrypted. */
   readonly recipients: readonly string[];
+  /** The timeline whose volumes this cluster was copied from, if the user chose to replace it. */
+  readonly replaces?: string;
 }
 
 export function backupConfigOf(spec: ClusterBackupSpec, namespace: string): BackupConfig {
@@ -26,6 +28,7 @@ export function backupConfigOf(spec: ClusterBackupSpec, namespace: string): Back
 /** The store is not checked here, because a newer controller may write fields that are new. */
 export const backupConfigSchema = Type.Object({
   namespace: Type.String(),
+  replaces: Type.Optional(Type.String()),
   store: Type.Unsafe<BackupStoreSpec>({ type: 'object' }),
   archive: Type.Object({ enabled: Type.Boolean(), intervalMs: Type.Integer({ minimum: 1 }) }),
   recipients: Type.Array(Type.String()),

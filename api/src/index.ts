@@ -38,6 +38,7 @@ export * from './backup-config.ts';
 export * from './binlog-retention.ts';
 export * from './cluster-config.ts';
 export { CONDITION_REASONS, CONDITION_TYPES } from './conditions.ts';
+export * from './copies.ts';
 export {
   applyDefaults,
   type CompleteMysqlCluster,
