@@ -5249,6 +5249,19 @@ spec:
                 clusterId:
                   type: string
                   description: The current timeline. Every recovery, restore and undo starts a new one.
+                copy:
+                  type: object
+                  required:
+                    - formerNamespaces
+                  description: Set if the cluster runs on a copy of the volumes of another cluster.
+                  properties:
+                    formerNamespaces:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: The namespaces that the volumes were copied from, oldest first.
+                      items:
+                        type: string
+                        description: A namespace.
                 mysqlVersion:
                   type: string
                   maxLength: 16

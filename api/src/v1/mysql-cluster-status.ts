@@ -175,6 +175,16 @@ const operationSchema = Type.Object(
   { description: 'One planned operation, requested by annotation.' },
 );
 
+const copySchema = Type.Object(
+  {
+    formerNamespaces: Type.Array(text('A namespace.'), {
+      ...listAtomic,
+      description: 'The namespaces that the volumes were copied from, oldest first.',
+    }),
+  },
+  { description: 'Set if the cluster runs on a copy of the volumes of another cluster.' },
+);
+
 /** `MysqlCluster.status`. */
 export const mysqlClusterStatusSchema = Type.Object(
   {
@@ -193,6 +203,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     clusterId: Type.Optional(
       text('The current timeline. Every recovery, restore and undo starts a new one.'),
     ),
+    copy: Type.Optional(copySchema),
     mysqlVersion: Type.Optional(mysqlVersionStatusSchema),
     upgrade: Type.Optional(upgradeStatusSchema),
     restore: Type.Optional(bootstrapStatusSchema),
