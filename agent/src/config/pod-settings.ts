@@ -146,6 +146,9 @@ export async function readCredentials(
     file(place.internalFolder, 'replication'),
     readApplication(place.credentialsFolder),
   ]);
+  // mysqld is given these passwords at its start, and would then accept anyone.
+  if (agent === '' || replication === '')
+    throw new Error(`a password in ${place.internalFolder} is empty`);
   return {
     agent: { user: ACCOUNTS.agent, password: agent },
     replication: { user: ACCOUNTS.replication, password: replication },

@@ -5,6 +5,13 @@ import { quote, quoteAccount } from '@radondb/mysql/client';
 
 const USER = 'radondb_backup';
 
+/** The fingerprint is stored with an account, and shows which secret its password came from. */
+export function backupAccount(secret: string): Record<'user' | 'password' | 'fingerprint', string> {
+  const account = derivedAccount(secret, USER);
+  const fingerprint = createHash('sha256').update(account.password).digest('hex').slice(0, 16);
+  return { ...account, fingerprint };
+}
+
 /**
  * Creates or repairs the account on the primary, from where it replicates. Nothing is written if it
  * is already correct.
@@ -17,8 +24,7 @@ export async function ensureBackupAccount(
   },
   secret: string,
 ): Promise<{ user: string; password: string }> {
-  const { password } = derivedAccount(secret, USER);
-  const fingerprint = createHash('sha256').update(password).digest('hex').slice(0, 16);
+  const { password, fingerprint } = backupAccount(secret);
   const correct = await session.rows(
     `SELECT 1 FROM mysql.user JOIN mysql.global_grants USING (User, Host)
      WHERE User = ${quote(USER)} AND Host = '%' AND PRIV = 'BACKUP_ADMIN' AND account_locked = 'N'

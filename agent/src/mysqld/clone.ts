@@ -9,10 +9,10 @@ import { exists, removeDurably } from '@radondb/runtime/files';
 import type { ClonedData, ReplicationSource } from '../ports.ts';
 import { readDonorGtids } from './donor-gtids.ts';
 import { type CloneContext, finishCopy } from './finish-copy.ts';
-import { createEmptyServer, writeSecret } from './initialise.ts';
+import { createEmptyServer } from './initialise.ts';
 import { LOAD_FILE, type MysqldLayout } from './layout.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
-import { adoptionFileContent } from './site-accounts.ts';
+import { adoptionStatements } from './site-accounts.ts';
 import { withServer } from './temporary-server.ts';
 
 const PROGRESS_EVERY_MS = 200;
@@ -64,11 +64,8 @@ export async function fetchClone(
     await removeDurably(layout.scratch);
     // MySQL does not clone server_uuid. If it ever did, two members would share GTIDs (I11).
     await removeDurably(path.join(layout.incoming, 'auto.cnf'));
-    const initFile = `${layout.incoming}.sql`;
-    if (context.isForeign) await writeSecret(initFile, adoptionFileContent(context.credentials));
-    const args = context.isForeign ? [`--init-file=${initFile}`] : [];
-    const { executed, xa } = await finishCopy(context, args);
-    await rm(initFile, { force: true });
+    const adoption = context.isForeign ? adoptionStatements(context.credentials) : [];
+    const { executed, xa } = await finishCopy(context, adoption);
     const missing = subtractGtids(expected, executed);
     if (!isEmptyGtids(missing))
       throw new CloneError(`the clone lacks transactions that its donor had committed: ${missing}`);

@@ -37,7 +37,7 @@ export interface CloneContext extends ServerContext {
  */
 export async function finishCopy(
   context: CloneContext,
-  args: readonly string[] = [],
+  statements: readonly string[] = [],
 ): Promise<{ readonly executed: GtidSet; readonly xa: number }> {
   const { layout, signal, log } = context;
   const folder = layout.incoming;
@@ -48,7 +48,7 @@ export async function finishCopy(
   for (let attempt = 1; executed === null; attempt += 1) {
     try {
       report('recovering the copy');
-      const server = { folder, mode: 'closed', end: 'stop', args } as const;
+      const server = { folder, mode: 'closed', end: 'stop', statements } as const;
       executed = await withServer(context, server, async (sql, pid) => {
         report('checking the copy');
         const gtids = await unlessStalled(prepare(sql, folder), watchProgress(pid));

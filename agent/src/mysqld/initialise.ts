@@ -58,7 +58,7 @@ export async function createEmptyServer(options: {
   }
 }
 
-export async function writeSecret(file: string, content: string): Promise<void> {
+async function writeSecret(file: string, content: string): Promise<void> {
   await rm(file, { force: true });
   await writeFile(file, content, { flag: 'wx', mode: 0o600 });
 }

@@ -26,6 +26,7 @@ import { readDiskContent } from './disk-content.ts';
 import { MysqldStateError, RewindFailedError } from './errors.ts';
 import { saveEvidence } from './evidence.ts';
 import { isClosing } from './external-shutdown.ts';
+import { removeInitFile } from './init-file.ts';
 import { type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
 import { loadData } from './load.ts';
 import { withLocalAccounts } from './local-accounts.ts';
@@ -221,6 +222,7 @@ class MysqldServerAdapter implements ControlledMysqld {
           onSpawn: (spawned) => this.#adopt(spawned, logFrom),
           connect: async (deadlineMs) => await this.#sql.connect(deadlineMs),
         });
+        await removeInitFile(args);
         if (rewound !== null) await this.#verify(rewound);
         await reportRecovery({
           sql: this.#sql,

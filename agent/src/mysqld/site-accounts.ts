@@ -1,9 +1,8 @@
 /** The accounts that a second site needs. None of these statements is written to the binlog. */
 import { NO_PASSWORD_POLICY, type WriteSession } from '@radondb/mysql/accounts';
-import { MysqlStatementError, OWN_DEFAULTS, quote, quoteAccount } from '@radondb/mysql/client';
+import { MysqlStatementError, quote, quoteAccount } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { linkUser } from '../site-ports.ts';
-import { AGENT_HOSTS } from './init-sql.ts';
 import { protectionStatements } from './internal-accounts.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';
 import { SITE_VERIFY_USER, verifyAccountStatements } from './verify-account.ts';
@@ -47,18 +46,13 @@ export async function dropLinkAccount(
   });
 }
 
-/** An init file that gives the clone of another cluster this cluster's internal passwords. */
-export function adoptionFileContent({ agent, replication }: AgentCredentials): string {
+/** Replaces the replication accounts in the clone of another cluster, which has other members. */
+export function adoptionStatements({ replication }: AgentCredentials): readonly string[] {
   const replicas = [replication.user, ...replicaAccounts(replication.user)];
-  const identified = `IDENTIFIED BY ${quote(agent.password)} ${NO_PASSWORD_POLICY}`;
-  const statements = [
-    OWN_DEFAULTS,
-    'SET SESSION sql_log_bin=0',
-    ...AGENT_HOSTS.map((host) => `ALTER USER ${quoteAccount(agent.user, host)} ${identified}`),
+  return [
     `DROP USER IF EXISTS ${replicas.map((user) => quoteAccount(user, '%')).join(', ')}`,
     ...accountStatements(replicas.map((user) => ({ user, password: replication.password }))),
   ];
-  return statements.map((statement) => `${statement.replaceAll('\n', ' ')};\n`).join('');
 }
 
 /**

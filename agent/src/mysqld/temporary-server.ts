@@ -6,8 +6,10 @@ import { wholeNumber } from '@radondb/api/my-cnf';
 import { type MysqldProcess, runServer, stopServer } from '@radondb/mysql/server';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { containerLimits } from '../config/container-limits.ts';
+import { removeInitFile, withInitStatements } from './init-file.ts';
 import { type MysqldLayout, SOCKET_FILE } from './layout.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
+import { passwordResetStatements } from './password-reset.ts';
 import { startArgs } from './server-args.ts';
 
 const MIB = 1024 ** 2;
@@ -87,12 +89,20 @@ export async function withServer<T>(
     readonly mode: 'closed' | 'scratch';
     readonly end: 'kill' | 'stop';
     readonly args?: readonly string[];
+    /** They run before the first login, outside the binlog. */
+    readonly statements?: readonly string[];
     readonly patienceMs?: number;
   },
   work: (sql: MysqldSqlAdapter, pid: number) => Promise<T>,
 ): Promise<T> {
   const { config, layout, signal } = context;
-  const { folder, mode, args = [], patienceMs = START_MS } = server;
+  const { folder, mode, args = [], statements = [], patienceMs = START_MS } = server;
+  // The data can be older than the passwords, as that of a snapshot or an interrupted load.
+  const all = await withInitStatements(
+    [...startArgs(config, folder, mode), ...(context.args ?? []), ...args],
+    [...statements, ...passwordResetStatements(context.credentials)],
+    `${folder}.sql`,
+  );
   const sql = context.connection(folder);
   let child: MysqldProcess | null = null;
   const onAbort = (): void => child?.signal('SIGKILL');
@@ -100,12 +110,13 @@ export async function withServer<T>(
   try {
     child = await runServer({
       config,
-      args: [...startArgs(config, folder, mode), ...(context.args ?? []), ...args],
+      args: all,
       logFile: layout.log,
       deadlineMs: patienceMs,
       signal,
       connect: async (deadlineMs) => await sql.connect(deadlineMs),
     });
+    await removeInitFile(all);
     signal.throwIfAborted();
     const result = await work(sql, child.pid);
     if (server.end === 'kill') return result;
