@@ -22,6 +22,7 @@ import { HealthSender } from './cluster/health-sender.ts';
 import { HealthTable } from './cluster/health-table.ts';
 import { Lease } from './cluster/lease.ts';
 import { PeerWatch } from './cluster/peer-watch.ts';
+import type { RaftCaller, RaftGate } from './cluster/raft-gate.ts';
 import { allReplicasLag, FallbackRouter } from './cluster/read-fallback.ts';
 import { Absence, routeOf } from './cluster/routing.ts';
 import type { AgentConfig, AgentCredentials } from './config/agent-config.ts';
@@ -32,6 +33,7 @@ import { shutdownBudget } from './core/shutdown-budget.ts';
 import { isStandby } from './core/site.ts';
 import type { MemberFile } from './disk/member-file.ts';
 import { openVolume } from './disk/volume.ts';
+import type { VolumeStamps } from './disk/volume-stamps.ts';
 import { createHandlers } from './handlers.ts';
 import { createAgentApi } from './http/agent-api.ts';
 import { listenHttp, listenHttps } from './http/listen.ts';
@@ -64,6 +66,12 @@ import { recentDdl } from './member/running-ddl.ts';
 import { LastUpload } from './member/shutdown/last-upload.ts';
 import { prepareShutdown } from './member/shutdown/prepare.ts';
 import { SiteKeeper } from './member/site/keeper.ts';
+import { VolumeCheck } from './member/volume/check.ts';
+import {
+  hasForgottenEntries,
+  recordWentBack,
+  VolumeWentBackError,
+} from './member/volume/rejoin.ts';
 import { createAgentMetrics } from './metrics/agent-metrics.ts';
 import type { EventLoopMonitor } from './metrics/event-loop.ts';
 import type { ControlledMysqld } from './ports.ts';
@@ -84,6 +92,8 @@ export interface AgentParts {
   readonly file: MemberFile;
   readonly cluster: Cluster;
   readonly raft: Raft;
+  readonly gate: RaftGate;
+  readonly stamps: VolumeStamps;
   readonly loop: EventLoopMonitor;
   readonly server: ControlledMysqld;
   /** The member's own certificate and the operator's CA. */
@@ -114,6 +124,7 @@ export class Agent {
   readonly #streams: HealthStreams;
   readonly #hosts: HostRestrictions;
   readonly #peerWatch: PeerWatch;
+  readonly #volume: VolumeCheck;
   readonly #supervisor: Supervisor;
   readonly #taskHost: TaskHost;
   readonly #verifier: Verifier;
@@ -159,6 +170,7 @@ export class Agent {
     this.#member = member;
     this.#site = new SiteKeeper(context, member);
     this.#peerWatch = new PeerWatch(ports);
+    this.#volume = new VolumeCheck(context, { ...parts, disconnect: parts.gate.disconnect });
     this.#hosts = this.#createHosts();
     this.#streams = this.#createStreams();
     this.#sender = this.#createSender();
@@ -222,6 +234,7 @@ export class Agent {
     this.#hosts.subscribe(() => this.#sender.changed());
     tls.onChange(() => this.#streams.disconnect());
     this.#health.subscribe(() => this.#route());
+    this.#health.subscribe(() => this.#volume.hearStamps());
     cluster.subscribe(() => context.lease.askNow());
     const nameOf = (id: number): string | undefined =>
       raft.status().members.find((it) => it.id === id)?.context;
@@ -244,6 +257,7 @@ export class Agent {
       monitor: this.#monitor,
       peerWatch: this.#peerWatch,
       streams: this.#streams,
+      volume: this.#volume,
       verifier: this.#verifier,
     });
     const api = createAgentApi(handlers, { routes: this.#routes, log });
@@ -257,6 +271,8 @@ export class Agent {
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
     await rm(join(config.directory, ARCHIVE_INCOMPLETE_FILE), { force: true });
     log.info({ pid: process.pid, raftId: config.raftId }, 'agent started');
+    this.#parts.gate.open((caller) => this.#admitsToRaft(caller));
+    await this.#volume.begin();
     const background = [
       // These exchange state with the health report and with the member's own steps.
       ...agentTasks(false, {
@@ -308,8 +324,24 @@ export class Agent {
   }
 
   /** Without its raft log the agent can keep no lease, so mysqld must not outlive it (I7). */
-  async onRaftFailure(): Promise<void> {
+  async onRaftFailure(failure: Error): Promise<void> {
     await this.#context.supervisor.kill('RaftLogFailed');
+    const { config, file } = this.#parts;
+    // No stamp has shown the rollback. With fewer members, no majority could add this one again.
+    if (hasForgottenEntries(failure) && config.peers.length >= 3) await recordWentBack(file);
+  }
+
+  async #admitsToRaft({ id }: RaftCaller): Promise<boolean> {
+    const peer = this.#parts.config.peers.find(({ raftId }) => raftId === id);
+    // A leader that joined while this member was away has no known address to ask.
+    return peer === undefined ? !this.#volume.isHeld : await this.#volume.mayHear(peer.name);
+  }
+
+  async #watchVolume(signal: AbortSignal): Promise<void> {
+    if (!(await this.#volume.mustRejoin(signal))) return await this.#volume.keepStamping(signal);
+    await this.#member.stop();
+    await recordWentBack(this.#parts.file);
+    throw new VolumeWentBackError();
   }
 
   #createHosts(): HostRestrictions {
@@ -344,6 +376,7 @@ export class Agent {
       describe: () => ({
         ...describeHealth(this.#context, this.#member, sequence),
         lateMs: loop.lateMs,
+        ...this.#volume.reported,
         ...(this.#hosts.revision && { hostsRevision: this.#hosts.revision }),
       }),
       log,
@@ -382,7 +415,8 @@ export class Agent {
       refresh: async (signal) => {
         for (; !signal.aborted; await tick(REFRESH_MS, signal)) this.#refresh();
       },
-      'catch-up': (signal) => catchUp(this.#parts, signal),
+      volume: (signal) => this.#watchVolume(signal),
+      'catch-up': (signal) => catchUp(this.#parts, () => this.#volume.isHeld, signal),
       member: (signal) => this.#member.run(signal),
       observer: (signal) => observer.run(signal),
       pulse: (signal) => new LivenessProbe(context, changed).run(signal, this.#parts.loop),

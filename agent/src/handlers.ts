@@ -30,6 +30,7 @@ import { upgradeChecksOf } from './member/series.ts';
 import { unprotectedMembers } from './member/site/unprotected.ts';
 import { SupersededError } from './member/superseded-error.ts';
 import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover/switchover.ts';
+import type { VolumeCheck } from './member/volume/check.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 import { SessionQueries } from './proxy/server-queries.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
@@ -45,6 +46,7 @@ export interface HandlerParts {
   readonly streams: HealthStreams;
   readonly hosts: HostRestrictions;
   readonly verifier: Verifier;
+  readonly volume: VolumeCheck;
   readonly settings: Settings | undefined;
 }
 
@@ -84,6 +86,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     health: (health, { response }) => {
       if (peerWatch.hear(health, response.req.socket)) parts.streams.offer(health);
     },
+    volumeStamp: (request, { caller, signal }) => parts.volume.answer(caller.name, request, signal),
     switchover: (request, { signal }) => switchover(parts, request, signal),
     applied: async (request, { signal }) => {
       // The primary still accepts writes, and the promotion will close this member's sessions.

@@ -10,13 +10,16 @@ import { Agent } from './agent.ts';
 import { openAddressBook } from './cluster/address-file.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { foundingAlone, withDirectory } from './cluster/directory.ts';
+import { RaftGate } from './cluster/raft-gate.ts';
 import { openRaft } from './cluster/raft-node.ts';
 import { dropMallocSettings, readSettings, type Settings } from './config/config.ts';
 import { faultOf } from './disk/disk-fault.ts';
 import { MemberFile } from './disk/member-file.ts';
 import { dropDonorIdentity } from './disk/snapshot-volume.ts';
 import { readMountIdentity } from './disk/volume.ts';
+import { VolumeStamps } from './disk/volume-stamps.ts';
 import { standardOutput } from './logs/output.ts';
+import { dropOutdatedRaftLog } from './member/volume/rejoin.ts';
 import { EventLoopMonitor } from './metrics/event-loop.ts';
 import { createMysqldServer } from './mysqld/index.ts';
 import { comeBack, historyOf } from './mysqld/pre-recovery-disk.ts';
@@ -93,7 +96,11 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const book = await openAddressBook(join(directory, 'agent', 'addresses.json'));
   const tls = new TlsFiles(config.tls, { log });
   const loop = new EventLoopMonitor(clock, log);
+  await dropOutdatedRaftLog(file, directory);
+  const stamps = await VolumeStamps.open(config);
+  const gate = new RaftGate();
   const raft = await openRaft(config, cluster.stateMachine, {
+    gate,
     mayBegin: !file.record.hadData || founds !== null,
     tls,
     logger: log,
@@ -106,6 +113,8 @@ async function run(settings: Settings, log: Pino): Promise<number> {
     ...{ config, credentials, clock, log, file, cluster, raft, server, book, recovered },
     tls,
     series,
+    gate,
+    stamps,
     loop,
     identity: pod?.identity ?? null,
     ...(liveSettings === null ? {} : { settings: liveSettings }),
@@ -122,7 +131,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const end = await Promise.race([asked, failed, running.then(() => 'stop' as const)]);
   if (typeof end !== 'string') {
     log.fatal({ error: end.message }, 'the raft log failed; killing mysqld and exiting');
-    await agent.onRaftFailure();
+    await agent.onRaftFailure(end);
     throw end;
   }
   const first = end === 'switchover' ? '; a primary switches over first' : '';

@@ -64,4 +64,5 @@ export * from './agent-protocol/undo.ts';
 export * from './agent-protocol/upgrade.ts';
 export * from './agent-protocol/verify.ts';
 export * from './agent-protocol/volume.ts';
+export * from './agent-protocol/volume-stamp.ts';
 export * from './agent-protocol/warming.ts';

@@ -8,6 +8,7 @@ import type { Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { outgoingAddress } from '../config/local-address.ts';
 import { moveRaftToEvidence } from '../mysqld/pre-recovery-disk.ts';
+import type { RaftGate } from './raft-gate.ts';
 
 /**
  * @param config its `peers` follow the cluster log, which identifies members that join
@@ -26,12 +27,14 @@ export async function openRaft(
     lookup,
     tls,
     onTick,
+    gate,
   }: {
     readonly mayBegin: boolean;
     readonly logger: Logger;
     readonly lookup?: LookupFunction;
     readonly tls: TlsFiles;
     readonly onTick?: () => void;
+    readonly gate?: RaftGate;
   },
 ): Promise<Raft> {
   const log = await openLog(config, logger);
@@ -47,7 +50,9 @@ export async function openRaft(
     ...outgoingAddress(config.listen.raft),
     ...(lookup === undefined ? {} : { lookup }),
     tls: { ...tls.current(), checkPeer },
+    ...(gate && { admit: gate.admit }),
   });
+  if (gate) gate.disconnect = (id) => transport.disconnect(id, { except: '' });
   const reload = (): void => transport.reloadTls({ ...tls.current(), checkPeer });
   tls.onChange(reload);
   // The files may have changed while the port was being opened.

@@ -61,6 +61,10 @@ export interface MemberRecord extends UnsoundFields, MountIdentity {
   readonly followsSource?: boolean;
   /** The Service `NAME-primary` may route to this member's pod. */
   readonly inWriteService?: boolean;
+  /** The `server_uuid` that the last renewal at startup assigned, and those before it (I11). */
+  readonly serverUuids?: readonly string[];
+  /** The volume has gone back in time, so the next start discards the raft log (I14). */
+  readonly wentBack?: boolean;
 }
 
 /** The file is unreadable or belongs to another member, so the agent refuses to start. */

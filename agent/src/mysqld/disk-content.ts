@@ -78,7 +78,7 @@ export async function readBase(dataFolder: string): Promise<GtidSet> {
 }
 
 /** Returns null if the server was never started. */
-async function readServerUuid(dataFolder: string): Promise<string | null> {
+export async function readServerUuid(dataFolder: string): Promise<string | null> {
   const content = await readFile(path.join(dataFolder, 'auto.cnf'), 'utf8').catch(() => '');
   return /^server-uuid\s*=\s*([0-9a-f-]{36})\s*$/imu.exec(content)?.[1]?.toLowerCase() ?? null;
 }

@@ -187,11 +187,11 @@ export async function forgetRewind(layout: MysqldLayout): Promise<void> {
 }
 
 /** Replaces server_uuid atomically, because a member without one could not be elected. */
-export async function renewServerUuid(dataFolder: string): Promise<void> {
-  await writeFileDurably(
-    path.join(dataFolder, 'auto.cnf'),
-    `[auto]\nserver-uuid=${randomUUID()}\n`,
-  );
+export async function renewServerUuid(
+  dataFolder: string,
+  uuid: string = randomUUID(),
+): Promise<void> {
+  await writeFileDurably(path.join(dataFolder, 'auto.cnf'), `[auto]\nserver-uuid=${uuid}\n`);
 }
 
 async function sizeOf(file: string): Promise<number | null> {

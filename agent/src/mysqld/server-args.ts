@@ -95,8 +95,9 @@ export function startArgs(
     ...(config.requireTls ? ['--require-secure-transport=ON'] : []),
     ...timeZoneArgs,
     ...INVARIANT_ARGS,
-    // A former primary that clones a lagging lead is sent its own transactions again.
-    ...(config.link === undefined ? [] : ['--replicate-same-server-id=ON']),
+    // A former primary needs its own transactions after its volume went back, or after it cloned a
+    // lagging lead.
+    '--replicate-same-server-id=ON',
     ...(mode === 'closed' ? CLOSED_ARGS : SCRATCH_ARGS),
   ];
 }

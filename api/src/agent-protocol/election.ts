@@ -59,6 +59,8 @@ const memberHealthSchema = Type.Object({
   hungForMs: Type.Optional(count),
   /** Changes with the hosts of this member's accounts. Absent: they must be polled. */
   hostsRevision: Type.Optional(text),
+  /** Increases while the content of its volume changes (I14). Absent until it has caught up. */
+  volumeStamp: Type.Optional(count),
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   capabilities: Type.Optional(Type.Array(text)),
   /**

@@ -54,6 +54,7 @@ import {
 import { parseUndoAnswer, parseUndoRequest } from './undo.ts';
 import { parseUpgradeCheckAnswer, parseUpgradeCheckRequest } from './upgrade.ts';
 import { parseVerifyRequest } from './verify.ts';
+import { parseStampAnswer, parseStampRequest } from './volume-stamp.ts';
 import { parseHotTablesAnswer } from './warming.ts';
 
 const MEMBERS = ['member'] as const;
@@ -92,6 +93,16 @@ export const AGENT_ENDPOINTS = {
     request: parseMemberHealth,
     idempotent: true,
     timeoutMs: 1_000,
+  },
+  /** A starting member asks whether its volume has gone back in time (I14). */
+  volumeStamp: {
+    method: 'POST',
+    path: '/v1/volume-stamp',
+    callers: MEMBERS,
+    request: parseStampRequest,
+    answer: parseStampAnswer,
+    idempotent: true,
+    timeoutMs: 2_000,
   },
   switchover: {
     method: 'POST',

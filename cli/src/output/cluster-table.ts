@@ -141,6 +141,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
         'DiskHealthy',
         'RelayLogIntact',
         'RelayLogGate',
+        'VolumeCurrent',
         'Archiving',
         'BinlogRetention',
       ].includes(type) &&

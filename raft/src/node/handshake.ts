@@ -20,6 +20,8 @@ export interface Hello {
   readonly channel: Channel;
   /** See `TransportHandlers.memberSince`. Omitted if 0. */
   readonly since?: number;
+  /** See `TcpTransportOptions.instance`. */
+  readonly instance?: string;
 }
 
 export interface Welcome {
@@ -64,6 +66,7 @@ export function parseHello(payload: Buffer): Hello | null {
   const texts = raw === null ? [] : [raw['clusterId'], raw['incarnation'], raw['address']];
   if (raw === null || !numbers.every((n) => Number.isSafeInteger(n))) return null;
   if (!texts.every((text) => typeof text === 'string')) return null;
+  if (typeof (raw['instance'] ?? '') !== 'string') return null;
   if (raw['channel'] !== 'main' && raw['channel'] !== 'bulk') return null;
   return raw as unknown as Hello;
 }

@@ -47,6 +47,17 @@ export interface TcpTransportOptions {
   readonly maxQueueBytes?: number;
   /** Called for the first refusal of each peer and reason. `refused` counts all of them. */
   readonly onRefused?: (refusal: Refusal) => void;
+  /** Identifies this process to the `admit` of its peers. A copy of a log has the same incarnation. */
+  readonly instance?: string;
+  /**
+   * Decides on each incoming connection whose cluster, node ID and certificate are valid, before the
+   * node learns of it. A rejection refuses it too. The peer waits for a second, and then retries.
+   */
+  readonly admit?: (peer: {
+    readonly id: NodeId;
+    readonly instance: string | undefined;
+    readonly socket: net.Socket;
+  }) => Promise<boolean>;
 }
 
 const OPTIONS = objectWith({
@@ -60,6 +71,8 @@ const OPTIONS = objectWith({
   maxFrameBytes: optional(NUMBER),
   maxQueueBytes: optional(NUMBER),
   onRefused: optional(FUNCTION),
+  instance: optional(STRING),
+  admit: optional(FUNCTION),
 });
 
 interface Peer {
@@ -277,6 +290,7 @@ export class TcpTransport implements Transport {
       address: this.address,
       channel,
       ...this.#since(),
+      ...(this.#options.instance !== undefined && { instance: this.#options.instance }),
     };
   }
 
@@ -295,16 +309,20 @@ export class TcpTransport implements Transport {
     const deadline = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS);
     socket.once('close', () => clearTimeout(deadline));
     let from: NodeId | null = null;
+    let hasGreeted = false;
+    const onWelcome = (id: NodeId): void => {
+      from = id;
+      clearTimeout(deadline);
+    };
     const parser = new FrameParser(this.#maxFrameBytes);
     socket.on('data', (chunk: Buffer) => {
       try {
         for (const frame of parser.push(chunk)) {
           if (from !== null) {
             this.#onFrame(from, frame, socket);
-          } else {
-            from = this.#onHello(frame, socket);
-            if (from === null) return;
-            clearTimeout(deadline);
+          } else if (!hasGreeted) {
+            hasGreeted = true;
+            this.#onHello(frame, socket, onWelcome);
           }
         }
       } catch (error) {
@@ -332,25 +350,37 @@ export class TcpTransport implements Transport {
     if (check !== undefined && socket instanceof tls.TLSSocket) {
       if (check(hello.from, socket.getPeerCertificate()) !== undefined) return 'tls';
     }
-    const known =
-      this.#handlers?.acceptPeer(hello.from, hello.incarnation, hello.since ?? 0) ?? false;
-    return known ? null : 'incarnation';
+    return null;
   }
 
-  #onHello(frame: Frame, socket: net.Socket): NodeId | null {
+  #onHello(frame: Frame, socket: net.Socket, onWelcome: (id: NodeId) => void): void {
     const hello = frame.kind === FRAME.hello ? parseHello(frame.payload) : null;
+    const refuse = (reason: RefusalReason, what = REFUSAL_MESSAGES[reason]): void => {
+      this.#refusals.add({ reason, from: hello?.from ?? null, remote: remoteOf(socket), what });
+      socket.end(encodeFrame(FRAME.refuse, encodeJson({ reason })));
+      socket.removeAllListeners('data');
+    };
     const reason = this.#refusalOf(hello, socket);
     if (reason !== null || hello === null) {
-      this.#refusals.add({
-        reason: reason ?? 'malformed',
-        from: hello?.from ?? null,
-        remote: remoteOf(socket),
-        what: REFUSAL_MESSAGES[reason ?? 'malformed'],
-      });
-      socket.end(encodeFrame(FRAME.refuse, encodeJson({ reason: reason ?? 'malformed' })));
-      socket.removeAllListeners('data');
-      return null;
+      refuse(reason ?? 'malformed');
+      return;
     }
+    const { from: id, incarnation, since = 0, instance } = hello;
+    const finish = (isAdmitted: boolean): void => {
+      if (!socket.writable) return;
+      if (!isAdmitted) refuse('node', 'the application did not admit the peer');
+      else if (this.#handlers?.acceptPeer(id, incarnation, since) !== true) refuse('incarnation');
+      else {
+        this.#welcome(hello, socket);
+        onWelcome(id);
+      }
+    };
+    const { admit } = this.#options;
+    if (admit === undefined) finish(true);
+    else admit({ id, instance, socket }).then(finish, () => finish(false));
+  }
+
+  #welcome(hello: Hello, socket: net.Socket): void {
     const { from } = hello;
     this.#inboundPeers.set(socket, hello);
     socket.once('close', () => this.#inboundPeers.delete(socket));
@@ -367,7 +397,6 @@ export class TcpTransport implements Transport {
       this.#connect(from, hello.address);
     }
     peer.main?.reconnectNow();
-    return from;
   }
 
   #trackInbound(from: NodeId, peer: Peer, socket: net.Socket): void {

@@ -15,7 +15,6 @@ import {
   EMPTY_GTIDS,
   formatGtidSet,
   type GtidSet,
-  gtidsOfUuid,
   type PromiseAnswer,
   type PromiseRequest,
   unionGtids,
@@ -33,6 +32,7 @@ import { ownMemberSince } from '../replication/account.ts';
 import { recordNoOps } from '../replication/no-ops.ts';
 import { hasDiskFault, refusesLogins } from '../roles.ts';
 import { seriesField } from '../series.ts';
+import { ownGtids } from '../server-uuids.ts';
 import { stopwatch } from '../stopwatch.ts';
 import { disconnectClients } from '../supervisor/disconnect-clients.ts';
 
@@ -182,7 +182,7 @@ async function recordLateNoOps(
   const last = lastOpened(context.cluster.state);
   if (last === null || context.file.record.inService !== null) return;
   // On a standby, no-ops of the lead and of the active site also arrive by replication.
-  const suspect = last.writer ? held.executed : gtidsOfUuid(held.executed, held.uuid);
+  const suspect = last.writer ? held.executed : ownGtids(context, held.executed, held.uuid);
   await recordNoOps(context, beyond(suspect, last)).catch((error: unknown) =>
     context.log.warn({ error: String(error) }, 'cannot record no-ops'),
   );

@@ -1,6 +1,6 @@
 /** What a replica does about executed transactions that are not in the cluster's history (I4). */
 
-import { equalGtids, type GtidSet, gtidsOfUuid, isEmptyGtids, unionGtids } from '@radondb/api';
+import { equalGtids, type GtidSet, isEmptyGtids, unionGtids } from '@radondb/api';
 import { timeoutSignal } from '@radondb/runtime';
 import { noOpsOf, type Primaryship } from '../../core/cluster-log.ts';
 import { beyond } from '../../core/content.ts';
@@ -8,6 +8,7 @@ import { isStandby } from '../../core/site.ts';
 import { markUnsound } from '../../disk/unsound.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { recordNoOps, recordPeerNoOps } from '../replication/no-ops.ts';
+import { ownGtids } from '../server-uuids.ts';
 
 const CONFIRM_MS = 2_000;
 
@@ -38,7 +39,7 @@ export async function tolerate(
     await recordNoOps(context, errant());
   }
   const rest = errant();
-  const isOwn = equalGtids(rest, gtidsOfUuid(rest, held.serverUuid ?? ''));
+  const isOwn = equalGtids(rest, ownGtids(context, rest, held.serverUuid ?? ''));
   const isCurrent = cluster.state.epoch === primaryship.epoch;
   if (isEmptyGtids(rest) || !isOwn || !isCurrent || !canBeSubstituted(context)) return extended();
   repair.recordErrant(String(rest));

@@ -17,6 +17,7 @@ import { noOpsOf } from '../../core/cluster-log.ts';
 import type { ServerContent } from '../../ports.ts';
 import type { Needs } from '../context.ts';
 import { servingEpoch } from '../roles.ts';
+import { ownGtids } from '../server-uuids.ts';
 
 const PROPOSE_MS = 2_000;
 /** The primary commits at most this many in each round of the observer. */
@@ -41,10 +42,10 @@ export async function recordNoOps(
 
 /** The history of a migration admits every server, so a member looks for its own UUID instead. */
 export async function recordOwnNoOps(
-  context: Needs<'cluster' | 'server'>,
+  context: Needs<'cluster' | 'file' | 'server'>,
   { executed, serverUuid }: Pick<ServerContent, 'executed' | 'serverUuid'>,
 ): Promise<void> {
-  const own = gtidsOfUuid(executed, serverUuid);
+  const own = ownGtids(context, executed, serverUuid);
   await recordNoOps(context, subtractGtids(own, noOpsOf(context.cluster.state)));
 }
 

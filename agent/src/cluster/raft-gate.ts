@@ -1,0 +1,23 @@
+import type { Socket } from 'node:net';
+
+export interface RaftCaller {
+  readonly id: number;
+  readonly instance: string | undefined;
+  readonly socket: Socket;
+}
+
+type Rule = (caller: RaftCaller) => Promise<boolean>;
+
+/** Lets the agent decide who may connect to raft, which is opened before the agent exists. */
+export class RaftGate {
+  /** Connections wait until this is called. */
+  open: (rule: Rule) => void = () => {};
+  readonly #rule = new Promise<Rule>((resolve) => {
+    this.open = resolve;
+  });
+  /** Closes all connections to and from a peer. `openRaft` sets it. */
+  disconnect: (raftId: number) => void = () => {};
+
+  readonly admit = async (caller: RaftCaller): Promise<boolean> =>
+    await (await this.#rule)(caller);
+}
