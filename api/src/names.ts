@@ -97,6 +97,9 @@ export function credentialsSecretName(cluster: ClusterRef): string {
   return `${nameOf(cluster)}-credentials`;
 }
 
+/** On the ConfigMap: a digest of the internal passwords that the members were started with. */
+export const PASSWORDS_ANNOTATION = 'radondb.com/passwords-revision';
+
 /** Secret with the passwords of the agent's account and the replication account. */
 export function internalSecretName(cluster: ClusterRef): string {
   return `${nameOf(cluster)}-internal`;

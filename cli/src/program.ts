@@ -25,6 +25,7 @@ import { recoverCommand } from './commands/recover.ts';
 import { reportCommand } from './commands/report.ts';
 import { restartCommand } from './commands/restart.ts';
 import { restoreCommand } from './commands/restore.ts';
+import { resetPasswordsCommand } from './commands/reset-passwords.ts';
 import { rotateCaCommand } from './commands/rotate-ca.ts';
 import { scaleCommand } from './commands/scale.ts';
 import { siteCommand } from './commands/site.ts';
@@ -72,6 +73,7 @@ const GROUPS: Readonly<Record<string, readonly ((context: Context) => Command)[]
     upgradeCommand,
     maintenanceCommand,
     rotateCaCommand,
+    resetPasswordsCommand,
     fenceCommand,
     unfenceCommand,
     pauseCommand,

@@ -44,6 +44,8 @@ export interface Observation {
   /** The report of each member that has a pod, or null if it did not answer. */
   readonly reports: ReadonlyMap<string, MemberReport | null>;
   readonly operator: OperatorSettings;
+  /** New pods get the agent image that the cluster already has, and not the operator's. */
+  readonly keepsAgentImage?: boolean;
   /** The zone of each voter, where it is known. */
   readonly zones?: ReadonlyMap<string, string>;
   /** Only while the certificate of mysqld comes from a user's Secret or from cert-manager. */

@@ -76,6 +76,7 @@ export async function observe(
     objects,
     reports: new Map(),
     operator: { ...deps.operator, agentImage, mysqlImages },
+    ...(agentImage !== deps.operator.agentImage && { keepsAgentImage: true }),
     restores: deps.restoresOf?.(cluster) ?? [],
     ...(await observeBootstrap(deps, cluster, signal)),
     ...(await observeMigration(deps.client, cluster, signal)),

@@ -23,6 +23,7 @@ import { afterDdl, type DdlWait, ddlCondition, ddlOfVoters } from './ddl-wait.ts
 import { hidesLag, withinBudget } from './disruption-budget.ts';
 import { combine, type FeaturePlan } from './feature.ts';
 import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
+import { passwordsRevision } from './internal-passwords.ts';
 import { maintenanceGate } from './maintenance/gate.ts';
 import { gateRestarts } from './maintenance/restarts.ts';
 import { planMigration } from './migration/plan.ts';
@@ -245,6 +246,7 @@ function planWork(
     forbidsEvictions: ddl !== null || upgrade.forbidsEvictions || hidesLag(declared, view),
     reachedSeries: upgrade.mysqlVersion,
     pinsCredentials: secrets.isPinned,
+    passwordsRevision: passwordsRevision(observation),
     lacksReadsLabel: lacksReadsLabel(observation),
     storage: { ...declared.storage, size: fit.claimSize },
     election: electionSettings(observation, roles, namesOf(kept).voters),

@@ -7,10 +7,10 @@ import {
   authoritySecretName,
   type CompleteMysqlCluster,
   type FieldProblem,
-  internalSecretName,
 } from '@radondb/api';
 import { checkNoDowngrade } from '@radondb/api/validate';
 import { objectKey } from '@radondb/kube/clusters';
+import { checkPasswords } from './internal-passwords.ts';
 import type { Kept } from './kept.ts';
 import { nonTerminatingNames, type Observation } from './observation.ts';
 import { checkKeptSites } from './plan-sites.ts';
@@ -27,24 +27,10 @@ export function keptProblems(
   return [
     ...(kept.version === null ? [] : checkNoDowngrade(kept.version, spec.mysql.version)),
     ...checkRetainedSeries(observation, spec.mysql.version),
-    ...checkPasswords(observation),
+    ...checkPasswords(observation, spec.replicas),
     ...checkUndoCopies(observation, spec.replicas),
     ...checkAuthority(observation, spec.replicas),
     ...checkKeptSites(observation, cluster),
-  ];
-}
-
-/** New passwords would lock each member out of its own data when it restarts. */
-function checkPasswords(observation: Observation): readonly FieldProblem[] {
-  const secret = internalSecretName(observation.cluster.metadata.name);
-  const claims = nonTerminatingNames(observation, 'PersistentVolumeClaim');
-  if (claims.length === 0 || observation.objects.has(objectKey('Secret', secret))) return [];
-  return [
-    {
-      field: `Secret ${secret}`,
-      reason: 'FieldValueRequired',
-      message: `is missing, and the data in ${claims.join(', ')} accepts no other passwords: restore it with its labels, from a backup or from /etc/radondb/internal in a running member. If the data is not needed, delete the MysqlCluster and the claims, and recreate it`,
-    },
   ];
 }
 

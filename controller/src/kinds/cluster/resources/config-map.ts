@@ -5,6 +5,7 @@ import {
   configMapName,
   FIRST_DEFAULTS_VERSION,
   MEMBER_PORTS,
+  PASSWORDS_ANNOTATION,
   readQuantity,
 } from '@radondb/api';
 import type { HaSettings } from '@radondb/api/agent-protocol';
@@ -25,9 +26,10 @@ export function configMap(model: ClusterModel): DesiredObject {
     resource: CONFIG_MAPS,
     model,
     name: configMapName(model.name),
-    ...(model.pinsCredentials && {
-      annotations: { [CREDENTIALS_ANNOTATION]: model.secrets.credentials ?? '' },
-    }),
+    annotations: {
+      ...(model.pinsCredentials && { [CREDENTIALS_ANNOTATION]: model.secrets.credentials ?? '' }),
+      ...(model.passwordsRevision && { [PASSWORDS_ANNOTATION]: model.passwordsRevision }),
+    },
     fields: {
       data: {
         [CLUSTER_CONFIG_FILE]: `${JSON.stringify(clusterConfig(model), null, 2)}\n`,

@@ -122,6 +122,8 @@ export interface ClusterModel {
   readonly secrets: { readonly tls: string | null; readonly credentials: string | null };
   /** The ConfigMap records the digest of the credentials, which no longer follows their Secret. */
   readonly pinsCredentials?: boolean;
+  /** See `PASSWORDS_ANNOTATION`. It restarts no pod. */
+  readonly passwordsRevision?: string;
 }
 
 export interface OperatorModel {
