@@ -17,6 +17,7 @@ import {
 import * as resources from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { cachedPart } from './cached-objects.ts';
+import { SECRET_INDICES } from './kinds/accounts/sources.ts';
 import type { ReadObject } from './kinds/cluster/observe.ts';
 import { BY_PROXIED_CLUSTER, proxiedClusterKeys } from './kinds/cluster/proxy/observe.ts';
 import type { Caches } from './kinds/kind.ts';
@@ -70,6 +71,7 @@ export function createSources(options: {
       follow(child, {
         keeping: 'as-text',
         selection: { labelSelector: OURS },
+        ...(child === resources.SECRETS && { indexes: SECRET_INDICES }),
         ...(child === resources.PODS && { indexes: { [BY_PROXIED_CLUSTER]: proxiedClusterKeys } }),
       }),
     );

@@ -524,4 +524,15 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
       /^demo-0\ndemo-1\ndemo-2\n/,
     );
   });
+
+  it('opens claims without their Secrets with the command in the status', async () => {
+    const here = (...args: string[]) => admin([...args, '-n', NAMESPACE]);
+    await here('delete', 'myc/demo', '--cascade=foreground');
+    await here('delete', 'secrets', '-l', 'radondb.com/cluster=demo');
+    await here('apply', '-f', `${MANIFESTS}samples/cluster.yaml`);
+    const printed = async () =>
+      /run: kubectl radondb ([\w -]+)/.exec(JSON.stringify((await cluster()).status ?? {}))?.[1];
+    await ok((await eventually('a command', printed, { withinMs: WITHIN_MS })).split(' '));
+    await here('wait', 'myc/demo', '--for=condition=Ready', '--timeout=110s');
+  });
 });

@@ -5,7 +5,7 @@ import type { BackupManifest } from '@radondb/api/backup';
 import { wholeNumber } from '@radondb/api/my-cnf';
 import type { Restored } from '@radondb/api/v1';
 import { RestoreError } from '@radondb/backup/restore';
-import { CLAIMS_TABLE, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
+import { moveStatements, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { AGENT_HOSTS } from '../mysqld/init-sql.ts';
@@ -54,29 +54,8 @@ export async function resetInternalAccounts(
   for (const statement of statements) await session.execute(statement);
 }
 
-/** Accounts and schemas belong to `NAMESPACE/NAME`. Those of the cluster's own namespace move with it. */
 export async function moveOwners(session: Session, from: string, to: string): Promise<void> {
-  if (from === to) return;
-  const isOld = (owner: string): string => `SUBSTRING_INDEX(${owner}, '/', 1) = ${quote(from)}`;
-  const moved = (owner: string): string =>
-    `CONCAT(${quote(to)}, '/', SUBSTRING_INDEX(${owner}, '/', -1))`;
-  const mark = "User_attributes->>'$.metadata.radondb.owner'";
-  const accounts = await session.rows(
-    `SELECT User AS user, Host AS host, ${moved(mark)} AS owner FROM mysql.user WHERE ${isOld(mark)}`,
-  );
-  for (const { user, host, owner } of accounts) {
-    const attribute = quote(JSON.stringify({ radondb: { owner: String(owner) } }));
-    await session.execute(
-      `ALTER USER ${quoteAccount(String(user), String(host))} ATTRIBUTE ${attribute}`,
-    );
-  }
-  const tables = await session.rows(
-    `SELECT 1 FROM information_schema.TABLES WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = ${quote(CLAIMS_TABLE)} AND TABLE_SCHEMA = 'radondb'`,
-  );
-  if (tables.length === 0) return;
-  await session.execute(
-    `UPDATE ${CLAIMS_TABLE} SET owner = ${moved('owner')} WHERE ${isOld('owner')}`,
-  );
+  for (const statement of await moveStatements(session, from, to)) await session.execute(statement);
 }
 
 /** What the user must know about before applications connect. */

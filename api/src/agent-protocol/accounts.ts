@@ -145,12 +145,26 @@ const releaseSchemaSchema = Type.Object({
 });
 export type ReleaseSchemaRequest = Infer<typeof releaseSchemaSchema>;
 
+/**
+ * In a copy of a cluster, gives the accounts and schemas of the original's namespace to that of
+ * `owner`, which is the MysqlCluster. It takes effect once for each copy.
+ */
+const moveOwnersSchema = Type.Object({
+  kind: Type.Literal('moveOwners'),
+  owner,
+  timeoutMs,
+  /** The namespace that the first copy was taken from. */
+  from: text,
+});
+export type MoveOwnersRequest = Infer<typeof moveOwnersSchema>;
+
 /** The body of `POST /v1/accounts`, sent to the primary. Every request is idempotent. */
 export type AccountsRequest =
   | EnsureAccountRequest
   | ReleaseAccountRequest
   | LockAccountRequest
   | RestrictAccountRequest
+  | MoveOwnersRequest
   | EnsureSchemaRequest
   | ReleaseSchemaRequest;
 
@@ -213,6 +227,7 @@ const requestParsers: Readonly<
   ensureSchema: requestParser(ensureSchemaSchema),
   releaseSchema: requestParser(releaseSchemaSchema),
   restrictAccount: requestParser(restrictAccountSchema),
+  moveOwners: requestParser(moveOwnersSchema),
 };
 
 /** @throws ProtocolError that lists all problems, without quoting the password */

@@ -11,6 +11,7 @@ import * as resources from '@radondb/kube/resources';
 import { BY_CLUSTER, BY_NAMESPACE, clusterKeys as declaredIn } from './accounts/sources.ts';
 import { SWEEP_EVENT_REASONS } from './accounts/sweep/describe.ts';
 import { AccountSweeps } from './accounts/sweep/sweeps.ts';
+import { redirectSecrets } from './accounts/user/copied-secrets.ts';
 import { ClusterBackups } from './backup/cluster-backups.ts';
 import { EVENT_REASONS } from './cluster/actions.ts';
 import { reportIncompleteArchives } from './cluster/archive-events.ts';
@@ -65,6 +66,8 @@ export const mysqlClusterKind: Kind = {
   ],
   reconciler: (context, caches) => {
     reportIncompleteArchives(caches.of(resources.PODS), context);
+    const secretsIn = (namespace: string) =>
+      caches.of(resources.SECRETS).store.byIndex(BY_NAMESPACE, namespace);
     return createMysqlClusterReconcile({
       ...context,
       backups: new ClusterBackups({
@@ -76,6 +79,7 @@ export const mysqlClusterKind: Kind = {
         within: (resource, name) => caches.of(resource).store.byIndex(BY_NAMESPACE, name),
         usersIn: (key) => caches.of(resources.MYSQL_USERS).store.byIndex(BY_CLUSTER, key),
       }),
+      redirectSecrets: (...args) => redirectSecrets({ ...context, secretsIn }, ...args),
       restoresOf: ({ metadata }) =>
         caches
           .of(resources.RESTORES)

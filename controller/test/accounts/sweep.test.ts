@@ -64,7 +64,12 @@ function aCluster(account = {}, spec = {}) {
     },
     members: {
       markedAccounts: async () => ({ accounts: [world.account], claims: world.claims }),
-      async accounts(_target, { locked, revoke, note, withdrawBinlog }) {
+      async accounts(_target, { kind, from, locked, revoke, note, withdrawBinlog }) {
+        if (kind === 'moveOwners') {
+          const { owner } = world.account;
+          owner.name = owner.name.replace(`${from}/`, `${namespace}/`);
+          return { done: true, changes: [], problems: [] };
+        }
         if (withdrawBinlog) world.account = { ...world.account, binlog: undefined };
         const schemas = world.account.schemas.filter((it) => !revoke.includes(it));
         world.account = { ...world.account, locked: locked ?? world.account.locked, schemas, note };
@@ -88,6 +93,7 @@ function aCluster(account = {}, spec = {}) {
         ...seen.cluster,
         metadata: { name, namespace, uid, generation: 1 },
         spec: world.spec,
+        status: { ...seen.cluster.status, copy: world.status.copy },
       },
       objects: new Map([...seen.objects, ['ConfigMap/demo-config', map]]),
       reports: new Map([...seen.reports].map(([key, it]) => [key, { ...it, capabilities }])),
@@ -110,6 +116,25 @@ function aCluster(account = {}, spec = {}) {
 const UNCLAIMED = ['AccountsUnclaimed=True MysqlUserMissing'];
 const LOCKED = ['AccountsChecked=True AccountsLocked'];
 const UNENFORCED = ['AccountsChecked=False NotEnforced'];
+
+describe('a copy of the volumes', () => {
+  const status = { copy: { formerNamespaces: ['prod'] } };
+
+  for (const cluster of [null, 'original'])
+    it(`keeps an account of the former namespace that has the note ${cluster}`, async () => {
+      const note = { cluster, keep: false, suspendedUid: null };
+      const world = aCluster({ owner: { name: 'prod/web', uid: 'u1' }, note }, { accounts: {} });
+      assert.equal(await world.sweep({ status }), 'open orders');
+      assert.deepEqual([world.conditions, world.events], [UNCLAIMED, []]);
+    });
+
+  it("does not follow the MysqlUser of the original's tenant", async () => {
+    const world = aCluster({ note: { cluster: 'original', keep: false, suspendedUid: null } });
+    const users = [aUser({ spec: { clusterRef: { name, namespace: 'prod' } } })];
+    await world.sweep({ status, users });
+    assert.equal(await world.sweep({ users: [] }), 'open orders');
+  });
+});
 
 describe('a retained account', () => {
   it('works until its namespace is removed, also without a note', async () => {

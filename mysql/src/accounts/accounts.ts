@@ -11,6 +11,7 @@ import type {
   AccountsRequest,
   EnsureAccountRequest,
 } from '@radondb/api';
+import type { MoveOwnersRequest } from '@radondb/api/agent-protocol';
 import { ADMINISTRATOR, KILL_SESSION, privilegeName } from '@radondb/api/v1';
 import { type Clock, type Logger, Turn } from '@radondb/runtime';
 import { protectionProblems } from './administrator.ts';
@@ -27,10 +28,12 @@ import {
 import { planKillProcedures } from './kill-procedures.ts';
 import { lockOutGrantors, lookAtLock } from './lock.ts';
 import { lookAtRestriction } from './marked.ts';
+import { copyStatements } from './move-owners.ts';
 import { observeAccounts, observeSchemas, serverCollation, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
 import { oldPasswordUntil, planAccounts, planRelease } from './plan-account.ts';
 import { planSchema, planSchemaRelease } from './plan-schema.ts';
+import { namespaceOf } from './restored.ts';
 import { requireAcknowledgers, StatementRun } from './statement-run.ts';
 import type { ObservedAccount, Plan, Statement } from './types.ts';
 
@@ -105,6 +108,7 @@ export class Accounts {
     if (Number(settings?.['partial_revokes']) !== 1)
       return { ...EMPTY_ANSWER, problems: [PARTIAL_REVOKES_OFF] };
     const request = inServersCase(original, Number(settings?.['lower_case']) !== 0);
+    if (request.kind === 'moveOwners') return await this.#moveOwners(session, request);
     await this.#installKillProcedures(session, request);
     const run = new StatementRun(session, request);
     const passwords = new PasswordCheck();
@@ -127,6 +131,16 @@ export class Accounts {
     return { ...EMPTY_ANSWER, changes: run.changes, problems: [...run.problems, NOT_SETTLED] };
   }
 
+  async #moveOwners(session: WriteSession, request: MoveOwnersRequest): Promise<AccountsAnswer> {
+    const changes = await copyStatements(session, request.from, namespaceOf(request.owner.name));
+    for (const statement of changes) {
+      await requireAcknowledgers(session);
+      await session.execute(statement);
+    }
+    this.#log(request, { changes });
+    return { ...EMPTY_ANSWER, done: true, changes };
+  }
+
   /** A cluster gets the procedures with the first account that may call them. */
   async #installKillProcedures(session: WriteSession, request: AccountsRequest): Promise<void> {
     if (request.kind !== 'ensureAccount') return;
@@ -140,7 +154,7 @@ export class Accounts {
 
   async #observeAndPlan(
     session: WriteSession,
-    request: AccountsRequest,
+    request: Exclude<AccountsRequest, MoveOwnersRequest>,
     passwords: PasswordCheck,
   ): Promise<PlanResult> {
     const { owner, kind } = request;
@@ -214,7 +228,7 @@ export class Accounts {
     return { plan, oldPasswordUntilMs: oldPasswordUntil(desired, observed) };
   }
 
-  #log(request: AccountsRequest, run: StatementRun): void {
+  #log(request: AccountsRequest, run: Pick<StatementRun, 'changes'>): void {
     if (run.changes.length === 0) return;
     const fields = { kind: request.kind, owner: request.owner.name, changes: run.changes };
     this.#options.log.info(fields, 'accounts changed');

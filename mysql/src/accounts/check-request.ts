@@ -35,6 +35,7 @@ export function requestProblems(
         ...problem('collation', checkOptional(request.collation, charsetProblem)),
       ];
     case 'lockAccount':
+    case 'moveOwners':
     case 'releaseAccount':
     case 'releaseSchema':
       return own;

@@ -42,6 +42,7 @@ export function inServersCase(request: AccountsRequest, isLower: boolean): Accou
     case 'ensureSchema':
       return { ...request, schema: request.schema.toLowerCase() };
     case 'lockAccount':
+    case 'moveOwners':
     case 'restrictAccount':
     case 'releaseAccount':
     case 'releaseSchema':

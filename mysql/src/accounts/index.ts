@@ -10,6 +10,7 @@ export * from './grant-set.ts';
 export { isKillableSql } from './kill-procedures.ts';
 export * from './marked.ts';
 export * from './migrated-owner.ts';
+export { moveStatements } from './move-owners.ts';
 export * from './observe.ts';
 export * from './parse-rows.ts';
 export * from './password.ts';

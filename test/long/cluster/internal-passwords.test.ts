@@ -21,7 +21,9 @@ describe('the internal passwords', { skip: 'reason' in found && found.reason }, 
     const commands = await demo.eventually(
       'advice',
       async () =>
-        /demo-internal .* run: (radondb [\w &-]+\w)/.exec((await demo.inProcess('status')).out)?.[1],
+        /demo-internal .* run: (radondb [\w &-]+\w)/.exec(
+          (await demo.inProcess('status')).out,
+        )?.[1],
       WITHIN_MS,
     );
     for (const command of commands.split(' && ')) await demo.ok(...command.split(' ').slice(1));

@@ -15,6 +15,7 @@ import type { KubeObject } from '@radondb/kube';
 import { objectKey, targetOf } from '@radondb/kube/clusters';
 import { PODS, SECRETS } from '@radondb/kube/resources';
 import type { ReadObject } from '../cluster/observe.ts';
+import { moveRequest } from './copies.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The time that an agent gets for one request. */
@@ -34,6 +35,18 @@ export interface CallPrimaryDeps {
  * @throws the signal's reason
  */
 export async function callPrimary(
+  deps: CallPrimaryDeps,
+  cluster: KubeObject,
+  request: AccountsRequest,
+  signal: AbortSignal,
+): Promise<Outcome> {
+  const move = moveRequest(cluster, REQUEST_MS);
+  const moved = move && (await send(deps, cluster, move, signal));
+  if (moved !== null && !(moved.kind === 'answer' && moved.answer.done)) return moved;
+  return await send(deps, cluster, request, signal);
+}
+
+async function send(
   deps: CallPrimaryDeps,
   cluster: KubeObject,
   request: AccountsRequest,

@@ -50,10 +50,14 @@ export const ACCOUNT_REASONS = Object.freeze({
    * Stalled: the name of the connection Secret is taken. Reconciling: that Secret awaits deletion.
    */
   secretConflict: 'SecretConflict',
+  /** Reconciling: the connection Secret is a copy that the cluster has not taken over yet. */
+  secretCopied: 'SecretCopied',
   /** Stalled: the API server refuses to store the connection Secret. */
   secretNotWritten: 'SecretNotWritten',
   /** Stalled: another object declares the same, and has precedence. */
   declaredTwice: 'DeclaredTwice',
+  /** Stalled: the object was copied with its namespace, and still names the original cluster. */
+  refersToOriginal: 'RefersToOriginal',
   /** Stalled: the account or schema exists and does not belong to this object. */
   conflict: 'Conflict',
   /** Stalled: the primary's agent refuses what the object asks for. */

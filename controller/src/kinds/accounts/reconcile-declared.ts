@@ -17,6 +17,7 @@ import {
 } from '@radondb/kube';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
+import { originalVerdict } from './copies.ts';
 import {
   describeLock,
   isApplied,
@@ -121,6 +122,11 @@ class Run {
   }
 
   async run(): Promise<ReconcileResult> {
+    const copied = originalVerdict(this.#deps.read, this.#kind.resource, this.#object);
+    if (copied !== null) {
+      await this.#writeStatus(copied, null);
+      return { outcome: copied.reason };
+    }
     const planned = await this.#kind.plan(this.#object, this.#deps, this.#signal);
     const { plan, requeueAfterMs } = planned;
     this.#planned = planned;

@@ -13,6 +13,7 @@ import {
   type Source,
   type Store,
 } from '@radondb/kube';
+import { formerNamespaces } from './copies.ts';
 import { schemaKey } from './database/observe.ts';
 import { activeSiteOf } from './observe-cluster.ts';
 import { stalledReason } from './rivals.ts';
@@ -24,6 +25,10 @@ export const BY_NAMESPACE = 'namespace';
 const BY_SECRET = 'secret';
 const BY_ACCOUNT = 'account';
 const BY_SCHEMA = 'schema';
+
+export const SECRET_INDICES = {
+  [BY_NAMESPACE]: ({ metadata }: KubeObject) => [metadata.namespace ?? 'default'],
+};
 
 /** Index functions: the values under which an object is found. */
 export const USER_INDICES: Readonly<Record<string, (object: KubeObject) => readonly string[]>> = {
@@ -146,6 +151,16 @@ function declaredSources(
       isDependent: true,
       keysOf: (cluster) => keysBy(store, BY_CLUSTER, keyOf(cluster.metadata)),
       isRelevant: (now, old) => !isDeepStrictEqual(relevantFields(now), relevantFields(old)),
+    }),
+    keysFrom({
+      source: clusters,
+      isDependent: true,
+      // Copied objects beside a copy can name the original instead.
+      keysOf: (cluster) =>
+        formerNamespaces(cluster).length === 0
+          ? []
+          : keysBy(store, BY_NAMESPACE, cluster.metadata.namespace ?? 'default'),
+      isRelevant: (now, old) => !isDeepStrictEqual(formerNamespaces(now), formerNamespaces(old)),
     }),
     keysFrom({
       source: namespaces,

@@ -12,6 +12,7 @@ import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { contentDigest } from '../../content-digest.ts';
 import { type Action, EVENT_REASONS } from './actions.ts';
 import { canOverlap } from './credentials.ts';
+import { passwordsRevision } from './internal-passwords.ts';
 import type { Observation } from './observation.ts';
 import { CREDENTIALS_ANNOTATION } from './resources/config-map.ts';
 import { covers } from './resources/covers.ts';
@@ -23,8 +24,8 @@ export interface SecretsPlan {
   readonly actions: readonly Action[];
   /** Digests of the Secrets that pods read at startup. Null until the Secrets are written. */
   readonly digests: ClusterModel['secrets'] | null;
-  /** The digest of the credentials no longer follows their Secret. */
-  readonly isPinned: boolean;
+  /** What the ConfigMap records about the Secrets. */
+  readonly recorded: Pick<ClusterModel, 'pinsCredentials' | 'passwordsRevision'>;
 }
 
 /** @param tlsRevision from `planTls` */
@@ -59,7 +60,7 @@ export function planSecrets(
   return {
     actions: [...actions, ...eventsOf(observation, actions), ...ownership(observation, owner)],
     digests: digests && { ...digests, credentials: pinned ?? digests.credentials },
-    isPinned: pinned !== null,
+    recorded: { pinsCredentials: pinned !== null, passwordsRevision: passwordsRevision(observation) },
   };
 }
 

@@ -23,7 +23,6 @@ import { afterDdl, type DdlWait, ddlCondition, ddlOfVoters } from './ddl-wait.ts
 import { hidesLag, withinBudget } from './disruption-budget.ts';
 import { combine, type FeaturePlan } from './feature.ts';
 import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
-import { passwordsRevision } from './internal-passwords.ts';
 import { maintenanceGate } from './maintenance/gate.ts';
 import { gateRestarts } from './maintenance/restarts.ts';
 import { planMigration } from './migration/plan.ts';
@@ -245,8 +244,7 @@ function planWork(
     ...declared,
     forbidsEvictions: ddl !== null || upgrade.forbidsEvictions || hidesLag(declared, view),
     reachedSeries: upgrade.mysqlVersion,
-    pinsCredentials: secrets.isPinned,
-    passwordsRevision: passwordsRevision(observation),
+    ...secrets.recorded,
     lacksReadsLabel: lacksReadsLabel(observation),
     storage: { ...declared.storage, size: fit.claimSize },
     election: electionSettings(observation, roles, namesOf(kept).voters),

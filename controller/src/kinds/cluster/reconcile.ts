@@ -47,6 +47,11 @@ export interface MysqlClusterDeps extends ObserveDeps {
     ): Promise<boolean>;
     forget(key: string): void;
   };
+  readonly redirectSecrets?: (
+    observation: Observation,
+    status: MysqlClusterStatus,
+    signal: AbortSignal,
+  ) => Promise<MysqlClusterStatus>;
   /** The number of clusters. Default: 1. */
   readonly clusters?: () => number;
   /** In [0, 1). */
@@ -76,7 +81,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     const observation = { ...(await observe(deps, cluster, signal)), admitted };
     const plan = planMysqlCluster(observation);
     const planned = deps.backups?.withCondition(key, plan.status) ?? plan.status;
-    const status = deps.accounts?.withConditions(observation, planned) ?? planned;
+    const status = await withAccounts(deps, observation, planned, signal);
     const record = (event: Omit<Parameters<typeof deps.events.record>[0], 'regarding'>): void => {
       if (event.reason === EVENT_REASONS.switchoverFailed) backoff.failed(key, deps.now());
       if (event.reason === EVENT_REASONS.switchover) backoff.forget(key);
@@ -106,6 +111,17 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     const requeueAfterMs = fleetRequeueMs(deps.clusters?.() ?? 1, plan.requeueAfterMs, random);
     return { outcome: plan.outcome, requeueAfterMs };
   };
+}
+
+/** The Secrets of a copy are written before the actions, which can fail or take long. */
+async function withAccounts(
+  deps: MysqlClusterDeps,
+  observation: Observation,
+  planned: MysqlClusterStatus,
+  signal: AbortSignal,
+): Promise<MysqlClusterStatus> {
+  const status = deps.accounts?.withConditions(observation, planned) ?? planned;
+  return (await deps.redirectSecrets?.(observation, status, signal)) ?? status;
 }
 
 /** A change of only the volatile fields waits for the periodic write (`isDue`). */

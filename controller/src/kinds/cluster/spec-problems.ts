@@ -3,11 +3,7 @@
  * the previous spec.
  */
 
-import {
-  authoritySecretName,
-  type CompleteMysqlCluster,
-  type FieldProblem,
-} from '@radondb/api';
+import { authoritySecretName, type CompleteMysqlCluster, type FieldProblem } from '@radondb/api';
 import { checkNoDowngrade } from '@radondb/api/validate';
 import { objectKey } from '@radondb/kube/clusters';
 import { checkPasswords } from './internal-passwords.ts';

@@ -8,6 +8,7 @@ import type { MarkedAccount, MarkedAccounts, SweepNote } from '@radondb/api/agen
 import type { Grant } from '@radondb/api/v1';
 import { type KubeObject, keyOf } from '@radondb/kube';
 import { isNamespaceAllowed } from '../access.ts';
+import { formerNamespaces } from '../copies.ts';
 import { accountKey, clusterOf } from '../user/observe.ts';
 
 export interface NamespaceObjects {
@@ -83,7 +84,11 @@ function standingOf(
   const namespace = namespaceOf(owner.name);
   const { labels, users } = namespaces.get(namespace) ?? {};
   const home = { namespace: cluster.metadata.namespace ?? 'default' };
-  const object = users?.find((it) => it.metadata.uid === owner.uid);
+  // A copy has the UIDs of the original's objects, which must not decide about its accounts.
+  const isCopy = formerNamespaces(cluster).length > 0;
+  const object = users?.find(
+    (it) => it.metadata.uid === owner.uid && (!isCopy || refersTo(it, cluster)),
+  );
   const namesakes = object === undefined ? (users ?? []).filter((it) => declares(it, account)) : [];
   const isOurs = note.cluster === cluster.metadata.uid;
   const isRestored = owner.uid === '';

@@ -13,6 +13,7 @@ import { keptDecisions } from '../../cluster/kept.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { storedStatus } from '../../cluster/status/part.ts';
 import { stamped } from '../../stamped.ts';
+import { moveRequest } from '../copies.ts';
 import { activeSiteOf } from '../observe-cluster.ts';
 import {
   agentTooOld,
@@ -113,6 +114,7 @@ export class AccountSweeps {
     let [conditions, failures, waitMs] = [last?.conditions, 0, EVERY_MS];
     try {
       const options = { signal, timeoutMs: TIMEOUT_MS };
+      await this.#moveOwners({ ...observation.cluster, status }, target, signal);
       const marked = await this.#deps.members.markedAccounts(target, options);
       namespaces = [...new Set(marked.accounts.map(({ owner }) => namespaceOf(owner.name)))];
       const decisions = await this.#decide(observation, marked, namespaces, signal);
@@ -129,6 +131,14 @@ export class AccountSweeps {
     const sweep = { uid: metadata.uid, dueMs, namespaces, inputs, failures, conditions };
     this.#last.set(keyOf(metadata), sweep);
     return waitMs === 0 || !isDeepStrictEqual(conditions ?? [], last?.conditions ?? []);
+  }
+
+  async #moveOwners(cluster: KubeObject, target: MemberTarget, signal: AbortSignal): Promise<void> {
+    const request = moveRequest(cluster, TIMEOUT_MS);
+    if (request === null) return;
+    const options = { signal, timeoutMs: TIMEOUT_MS + 1_000 };
+    const { done, problems } = await this.#deps.members.accounts(target, request, options);
+    if (!done) throw new Error(problems[0]?.message);
   }
 
   #lastOf({ cluster: { metadata } }: Observation): Sweep | undefined {

@@ -40,7 +40,30 @@ export interface ObservedConnection {
   readonly server: (Endpoint & { readonly ca: string }) | null;
 }
 
-export function ownershipVerdict(secret: KubeObject, user: CompleteMysqlUser): Verdict | null {
+/**
+ * The annotations that a connection Secret has beside a copy of `cluster`. Null unless its MysqlUser
+ * and that cluster were both in the Secret's namespace, or both in one of the `former` ones.
+ */
+export function copiedMarks(
+  { metadata: { namespace = 'default', annotations = {} } }: KubeObject,
+  cluster: string,
+  former: readonly string[],
+): Readonly<Record<string, string>> | null {
+  const [origin = '', user] = annotations[USER_ANNOTATION]?.split('/') ?? [];
+  if (![namespace, ...former].includes(origin)) return null;
+  if (annotations[CLUSTER_ANNOTATION] !== `${origin}/${cluster}`) return null;
+  return {
+    [USER_ANNOTATION]: `${namespace}/${user}`,
+    [CLUSTER_ANNOTATION]: `${namespace}/${cluster}`,
+  };
+}
+
+/** @param former the namespaces that the cluster was copied from, or null until it has a status */
+export function ownershipVerdict(
+  secret: KubeObject,
+  user: CompleteMysqlUser,
+  former: readonly string[] | null = [],
+): Verdict | null {
   const { annotations = {}, ownerReferences = [] } = secret.metadata;
   if (ownerReferences.some(({ uid }) => uid === user.metadata.uid)) return null;
   const subject = `Secret ${keyOf(secret.metadata)}`;
@@ -49,6 +72,16 @@ export function ownershipVerdict(secret: KubeObject, user: CompleteMysqlUser): V
     reason: R.secretConflict,
     message: `${subject} ${cause}, so it is left unchanged. Delete it, or set spec.connectionSecretName to another name.`,
   });
+  const { name, namespace } = user.spec.clusterRef;
+  const [origin = ''] = annotations[USER_ANNOTATION]?.split('/') ?? [];
+  const isCopied =
+    namespace === user.metadata.namespace &&
+    origin !== namespace &&
+    copiedMarks(secret, name, former ?? [origin])?.[USER_ANNOTATION] === keyOf(user.metadata);
+  if (isCopied) {
+    const message = `${subject} was copied from namespace ${origin}. Waiting for MysqlCluster ${name} to take it over.`;
+    return { state: 'waiting', reason: R.secretCopied, message };
+  }
   if (annotations[USER_ANNOTATION] !== keyOf(user.metadata))
     return conflict('exists and was not created for this MysqlUser');
   if (ownerReferences.some(isUserReference)) {

@@ -15,6 +15,7 @@ import { isNotFound, type KubeReader, unless } from '@radondb/kube';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import type { ReadObject } from '../../cluster/observe.ts';
 import type { OperatorSettings } from '../../cluster/resources/model-of.ts';
+import { formerNamespaces } from '../copies.ts';
 import {
   type Endpoint,
   nextPassword,
@@ -49,10 +50,13 @@ export async function observeConnection(
   const names = { tls: tlsSecretName, authority: authoritySecretName };
   const ca = clientBundle((of, key) => secretText(clusterSecret(deps.read, user, names[of]), key));
   const endpoint = await endpointOf(deps, user);
+  const cluster = deps.read(MYSQL_CLUSTERS, user.spec.clusterRef);
+  const hasStatus = recordOf(cluster?.['status'])['conditions'] !== undefined;
+  const former = hasStatus ? formerNamespaces(cluster) : null;
   return {
     name,
     secret,
-    obstacle: secret && ownershipVerdict(secret, user),
+    obstacle: secret && ownershipVerdict(secret, user, former),
     server: endpoint === null || ca === null ? null : { ...endpoint, ca },
   };
 }
