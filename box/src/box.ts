@@ -187,7 +187,7 @@ class RunningBox implements Box {
   }
 
   views(): readonly ClusterView[] {
-    return (this.#clusters?.all ?? []).map(([, cluster]) => cluster.view());
+    return this.#clusters?.views() ?? [];
   }
 
   async stop(): Promise<void> {

@@ -24,6 +24,7 @@ import { forgetAppliedSpec } from './applied.ts';
 import { localName } from './cluster-folders.ts';
 import { pickedPorts } from './cluster-ports.ts';
 import { readClusterSecrets, saveClusterSecrets } from './cluster-secrets.ts';
+import { type ClusterView, isTrue } from './cluster-view.ts';
 import { type LocalCluster, openLocalCluster } from './local-cluster.ts';
 import { type LocalState, newLocalState, readLocalState, writeLocalState } from './local-state.ts';
 
@@ -85,6 +86,15 @@ export class LocalClusters {
 
   get all(): readonly (readonly [string, LocalCluster])[] {
     return [...this.#open].toSorted(([a], [b]) => a.localeCompare(b));
+  }
+
+  /** Includes a cluster that has stalled before it got its Secrets, because its status says why. */
+  views(): readonly ClusterView[] {
+    const stalled = ([...this.#clusters.store.values()] as unknown as MysqlCluster[])
+      .filter((it) => !this.#open.has(localName(it.metadata)) && isTrue(it, 'Stalled'))
+      .filter((it) => !isTrue(it, 'Available'))
+      .map((cluster) => ({ cluster, members: [], failovers: [] }));
+    return [...this.all.map(([, cluster]) => cluster.view()), ...stalled];
   }
 
   async close(): Promise<void> {
@@ -156,7 +166,7 @@ export class LocalClusters {
     }
     const cluster = object as unknown as MysqlCluster;
     const found = this.#readSecretsAndMembers(object);
-    if (found === null) return;
+    if (found === null) return this.#options.onChange();
     open?.useProxyTls(found.secrets.proxy);
     const { layout, log, agent, addressOf } = this.#options;
     const { namespace = 'default' } = object.metadata;

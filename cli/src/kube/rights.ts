@@ -53,7 +53,12 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   pause: [read(['get', 'patch'])],
   resume: [read(['get', 'patch'])],
   scale: [read(['get']), { ...CLUSTERS, subresource: 'scale', verbs: ['patch'] }],
-  'reset-passwords': [read(['get']), core('pods', ['list']), core('configmaps', ['get']), core('secrets', ['get', 'create', 'patch'])],
+  'reset-passwords': [
+    read(['get']),
+    core('pods', ['list']),
+    core('configmaps', ['get']),
+    core('secrets', ['get', 'create', 'patch']),
+  ],
   credentials: [core('secrets', ['get'])],
   mysql: CONNECT,
   import: CONNECT,

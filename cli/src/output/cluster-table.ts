@@ -24,6 +24,7 @@ const NOTICES = [
   'BinlogEndpointReady',
   'ProxyReady',
   'ForeignKeysUnsafe',
+  'SecretsOutdated',
 ];
 
 /** The reasons for which no primary is elected, or no commit is acknowledged (I10). */

@@ -14,6 +14,7 @@ const WITHIN_MS = 220_000;
 describe('the internal passwords', { skip: 'reason' in found && found.reason }, () => {
   let demo: DemoCluster;
   let objects: ReturnType<typeof declaredObjects>;
+  let row = 0;
   const up = () => demo.ok('up', '--detach', '-f', manifest(), '--timeout', '220s');
   const manifest = () => join(demo.folder, 'cluster.yaml');
 
@@ -28,7 +29,8 @@ describe('the internal passwords', { skip: 'reason' in found && found.reason }, 
     );
     for (const command of commands.split(' && ')) await demo.ok(...command.split(' ').slice(1));
   }
-  async function assertWrites(row: number): Promise<void> {
+  async function assertWrites(): Promise<void> {
+    row += 1;
     await demo.whole(WITHIN_MS);
     const count = await demo.sql(`INSERT INTO app.t VALUES (${row}); SELECT COUNT(*) FROM app.t`);
     assert.equal(count, String(row));
@@ -42,6 +44,7 @@ describe('the internal passwords', { skip: 'reason' in found && found.reason }, 
     writeFileSync(manifest(), JSON.stringify({ ...head, spec: { replicas: 2 } }));
     await up();
     await demo.sql('CREATE TABLE app.t (id INT PRIMARY KEY)');
+    await assertWrites();
   });
   after(() => demo?.close());
 
@@ -52,7 +55,7 @@ describe('the internal passwords', { skip: 'reason' in found && found.reason }, 
   it('are replaced after a bad edit', async () => {
     await objects.patch(SECRETS, 'demo-internal', { data: { replication: '' } });
     await followAdvice();
-    await assertWrites(1);
+    await assertWrites();
   });
 
   it('are not needed to open the volumes', async () => {
@@ -62,6 +65,6 @@ describe('the internal passwords', { skip: 'reason' in found && found.reason }, 
     for (const name of ['internal', 'credentials', 'tls', 'ca'])
       await objects.delete(SECRETS, `demo-${name}`);
     await Promise.all([up(), followAdvice()]);
-    await assertWrites(2);
+    await assertWrites();
   });
 });

@@ -60,7 +60,10 @@ export function planSecrets(
   return {
     actions: [...actions, ...eventsOf(observation, actions), ...ownership(observation, owner)],
     digests: digests && { ...digests, credentials: pinned ?? digests.credentials },
-    recorded: { pinsCredentials: pinned !== null, passwordsRevision: passwordsRevision(observation) },
+    recorded: {
+      pinsCredentials: pinned !== null,
+      passwordsRevision: passwordsRevision(observation),
+    },
   };
 }
 
