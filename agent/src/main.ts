@@ -1,7 +1,8 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TlsFiles } from '@radondb/agent-client';
+import { isHeld } from '@radondb/api';
 import { lockDirectory } from '@radondb/raft/node';
 /** The agent's entry point: wiring, signals and exit codes. In a pod, it is PID 1. */
 import { ConfigError, loggedErr, loggedError, messageOf } from '@radondb/runtime';
@@ -13,16 +14,15 @@ import { foundingAlone, withDirectory } from './cluster/directory.ts';
 import { RaftGate } from './cluster/raft-gate.ts';
 import { openRaft } from './cluster/raft-node.ts';
 import { dropMallocSettings, readSettings, type Settings } from './config/config.ts';
+import { hold } from './copy/hold.ts';
+import { openMemberFile, untilAtHome } from './copy/start.ts';
 import { faultOf } from './disk/disk-fault.ts';
-import { MemberFile } from './disk/member-file.ts';
-import { dropDonorIdentity } from './disk/snapshot-volume.ts';
-import { readMountIdentity } from './disk/volume.ts';
 import { VolumeStamps } from './disk/volume-stamps.ts';
 import { standardOutput } from './logs/output.ts';
 import { dropOutdatedRaftLog } from './member/volume/rejoin.ts';
 import { EventLoopMonitor } from './metrics/event-loop.ts';
 import { createMysqldServer } from './mysqld/index.ts';
-import { comeBack, historyOf } from './mysqld/pre-recovery-disk.ts';
+import { historyOf } from './mysqld/pre-recovery-disk.ts';
 import { openSettings } from './settings/open-settings.ts';
 import { withSettings } from './settings/settings.ts';
 import { InstalledSeries } from './upgrade/installed-series.ts';
@@ -52,7 +52,8 @@ async function main(): Promise<number> {
     standardOutput(),
   );
   try {
-    return await run(settings, log);
+    const reread = (): Promise<Settings> => readSettings(process.argv.slice(2), process.env);
+    return await run(await untilAtHome(settings, reread, log), log);
   } catch (error) {
     return await fatal(config.directory, log, error);
   }
@@ -60,34 +61,25 @@ async function main(): Promise<number> {
 
 async function run(settings: Settings, log: Pino): Promise<number> {
   const { credentials, pod } = settings;
-  const { directory, clusterId, member } = settings.config;
+  const { directory } = settings.config;
   const series = new InstalledSeries(settings.config, pod?.cluster.mysql.version);
   const knowsSeries = series.refresh();
-  const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim();
   // This instance only reads mysqld's files, before the cluster log is open.
   const stopped = createMysqldServer(settings.config, credentials, log);
   // Lock before member.json is replaced, because a force-deleted pod may still be writing to it.
   const own = join(directory, 'agent');
   await mkdir(own, { recursive: true });
   await lockDirectory(own);
-  if (pod?.cluster.fromSnapshot?.includes(member) === true) {
-    if (await dropDonorIdentity(directory, { member, clusterId }))
-      log.info({}, "the volume was created from a snapshot; removed the donor's identity");
+  if (isHeld(pod?.cluster.separation)) {
+    await hold(settings.config, stopped, log);
+    return 0;
   }
-  const file = await MemberFile.open({
-    ...{ directory, clusterId, member, bootId },
-    mount: await readMountIdentity(directory),
-    comeBack: async (record) =>
-      await comeBack(record, {
-        ...{ directory, clusterId, log },
-        recovery: pod?.cluster.recovery ?? null,
-        server: stopped,
-      }),
-  });
+  const file = await openMemberFile(settings, stopped, log);
   const cluster = new Cluster({ clock, log });
   const liveSettings = pod === null ? null : await openSettings(pod, settings.config, log);
   const founds = file.record.founds ?? null;
-  const recovered = founds === null ? null : await historyOf(founds, stopped);
+  const recovered =
+    founds === null ? null : await historyOf(founds, stopped, file.record.followsSource);
   const withPeers = withDirectory(
     founds === null ? settings.config : foundingAlone(settings.config),
     cluster,

@@ -9,6 +9,7 @@ import type { HaSettings } from './agent-protocol/configure.ts';
 import { autoscaleSettingsSchema, electionSettingsSchema } from './agent-protocol/roles.ts';
 import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
 import { type BackupConfig, backupConfigSchema } from './backup-config.ts';
+import { type Home, homeSchema, type Separation, separationSchema } from './copies.ts';
 import { logSettingsSchema } from './logs/settings.ts';
 import { makeParser } from './schema/checker.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
@@ -79,6 +80,11 @@ export function isEarlierIncarnation(clusterId: string, than: string): boolean {
   return one.root === other.root && one.number < other.number;
 }
 
+/** Whether two IDs are the same cluster, possibly before and after a recovery. */
+export function isSameLineage(one: string, other: string): boolean {
+  return incarnationOf(one).root === incarnationOf(other).root;
+}
+
 function incarnationOf(clusterId: string): { readonly root: string; readonly number: number } {
   const [, root = clusterId, number = '0'] = /^(.+)\.([1-9]\d{0,8})$/.exec(clusterId) ?? [];
   return { root, number: Number(number) };
@@ -95,6 +101,10 @@ export interface ClusterConfig extends Omit<HaSettings, 'maxLagMs'> {
    * The recovery that started this timeline. Absent for the first timeline, or if it is unknown.
    */
   readonly recovery?: ClusterRecovery;
+  /** With these two, an agent recognizes a copy of its pod or volume. */
+  readonly home?: Home;
+  readonly serviceAccountUid?: string;
+  readonly separation?: Separation;
   /** Which defaults the cluster was created with (`defaults/versions.ts`). Absent: the first. */
   readonly defaultsVersion?: number;
   /** Voters at the time of the bootstrap. */
@@ -175,6 +185,9 @@ const clusterConfigSchema = Type.Object({
   clusterId: textSchema,
   clusterName: textSchema,
   bootstrap: Type.Boolean(),
+  home: Type.Optional(homeSchema),
+  serviceAccountUid: Type.Optional(textSchema),
+  separation: Type.Optional(separationSchema),
   defaultsVersion: Type.Optional(Type.Integer({ minimum: 1 })),
   recovery: Type.Optional(
     Type.Object({

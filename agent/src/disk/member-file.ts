@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isEarlierIncarnation } from '@radondb/api';
+import { type Home, isEarlierIncarnation } from '@radondb/api';
 import type { SiteIdentity } from '../core/site.ts';
 import type { Silence } from '../core/voter-change.ts';
 import { newestOf, readBytes, TwoSlotFile } from './two-slot-file.ts';
@@ -16,6 +16,8 @@ export interface MemberRecord extends UnsoundFields, MountIdentity {
   readonly formatVersion: 1;
   readonly clusterId: string;
   readonly member: string;
+  /** Where the disk was last used. */
+  readonly home?: Home | undefined;
   /** Identity of this disk. */
   readonly incarnation: string;
   /** Highest epoch promised (I3). */
@@ -90,14 +92,18 @@ export class MemberFile {
     readonly member: string;
     readonly bootId: string;
     readonly mount?: MountIdentity;
+    /** A separation has assigned the disk to this cluster, so `comeBack` converts it too. */
+    readonly isTakenOver?: boolean;
     /** Converts a record that was written before a recovery of the cluster. */
     readonly comeBack?: (record: MemberRecord) => Promise<MemberRecord>;
   }): Promise<MemberFile> {
     const directory = join(identity.directory, 'agent');
     await mkdir(directory, { recursive: true });
-    const path = join(directory, 'member.json');
+    const path = memberFileIn(identity.directory);
     const read = await readRecord(path);
-    const isEarlier = read !== null && isEarlierIncarnation(read.clusterId, identity.clusterId);
+    const isEarlier =
+      read !== null &&
+      (identity.isTakenOver || isEarlierIncarnation(read.clusterId, identity.clusterId));
     const found = isEarlier && identity.comeBack ? await identity.comeBack(read) : read;
     if (found !== null) assertOwner(found, identity, path);
     const record =
@@ -228,6 +234,10 @@ function assertOwner(
   throw new MemberFileError(
     `${path} belongs to ${record.member} of cluster ${record.clusterId}, not to ${member} of ${clusterId}. If that data is not needed, delete the claim data-${member} and the pod`,
   );
+}
+
+export function memberFileIn(directory: string): string {
+  return join(directory, 'agent', 'member.json');
 }
 
 export async function readRecord(path: string): Promise<MemberRecord | null> {

@@ -5,7 +5,7 @@
  */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isEarlierIncarnation } from '@radondb/api';
+import { isSameLineage } from '@radondb/api';
 import type { SnapshotData } from '@radondb/backup/job';
 import {
   exists,
@@ -60,14 +60,10 @@ export async function dropDonorIdentity(
 
 /** Also in another timeline of the same cluster: a pod can start with an outdated configuration. */
 function isOwn({ member, clusterId }: Identity, self: Identity): boolean {
-  const isSameCluster =
-    clusterId === self.clusterId ||
-    isEarlierIncarnation(clusterId, self.clusterId) ||
-    isEarlierIncarnation(self.clusterId, clusterId);
-  return member === self.member && isSameCluster;
+  return member === self.member && isSameLineage(clusterId, self.clusterId);
 }
 
-async function whyUnsound(record: MemberRecord, directory: string): Promise<string | null> {
+export async function whyUnsound(record: MemberRecord, directory: string): Promise<string | null> {
   const has = (path: string): Promise<boolean> => exists(join(directory, path));
   if (record.outdated === true || (await has('agent/mysqld-swap.json')))
     return `the data of ${record.member} was being replaced`;

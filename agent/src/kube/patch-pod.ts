@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { timeoutSignal } from '@radondb/runtime';
-import { callApiServer } from '@radondb/runtime/http';
+import { type ApiServerAddress, callApiServer } from '@radondb/runtime/http';
 import type { PodIdentity } from '../config/pod-settings.ts';
 
 const CALL_MS = 5_000;
@@ -12,6 +12,14 @@ export interface PodPatch {
   readonly of?: 'status';
 }
 
+export function apiServerOf({ apiServer, serviceAccountFolder }: PodIdentity): ApiServerAddress {
+  return {
+    ...apiServer,
+    caFile: join(serviceAccountFolder, 'ca.crt'),
+    tokenFile: join(serviceAccountFolder, 'token'),
+  };
+}
+
 /**
  * @returns the pod as JSON, or null if it does not exist
  * @throws Error if the API server is unreachable or refuses
@@ -21,13 +29,9 @@ export async function patchPod(
   { pod, value, of }: PodPatch,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const { apiServer, namespace, serviceAccountFolder } = identity;
+  const { namespace } = identity;
   const { status, text } = await callApiServer(
-    {
-      ...apiServer,
-      caFile: join(serviceAccountFolder, 'ca.crt'),
-      tokenFile: join(serviceAccountFolder, 'token'),
-    },
+    apiServerOf(identity),
     {
       method: 'PATCH',
       path: `/api/v1/namespaces/${namespace}/pods/${pod}${of === undefined ? '' : `/${of}`}`,

@@ -82,9 +82,11 @@ export async function comeBack(
 export async function historyOf(
   founds: NonNullable<MemberRecord['founds']>,
   server: Pick<MysqldServer, 'scan'>,
+  followsSource = false,
 ): Promise<RecoveredHistory> {
   const disk = await server.scan();
-  const base = formatGtidSet(unionGtids(disk.binlog, disk.relayLog));
+  // The relay log of a migration's source is dropped when mysqld starts (M3).
+  const base = formatGtidSet(followsSource ? disk.binlog : unionGtids(disk.binlog, disk.relayLog));
   return { epoch: founds.epoch, uuid: disk.serverUuid ?? '', base };
 }
 

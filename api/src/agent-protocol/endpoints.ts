@@ -20,6 +20,7 @@ import type { Endpoint } from './endpoint.ts';
 import { parseEventsAnswer } from './events.ts';
 import { parseFenceRequest } from './fence.ts';
 import { parseForceApplyRequest } from './force-apply.ts';
+import { parseHeldVolume } from './held-volume.ts';
 import { parseHostPatternsAnswer } from './host-patterns.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
 import { parseMarkedAccounts } from './marked-accounts.ts';
@@ -299,6 +300,13 @@ export const AGENT_ENDPOINTS = {
     path: '/v1/drill/crash',
     callers: OPERATORS,
     request: parseCrashRequest,
+  },
+  /** Only while the cluster is being separated, when the member serves nothing else. */
+  heldVolume: {
+    method: 'GET',
+    path: '/v1/held-volume',
+    callers: OPERATORS,
+    answer: parseHeldVolume,
   },
   /** Blocks or allows client connections to a replica. */
   fence: { method: 'POST', path: '/v1/fence', callers: OPERATORS, request: parseFenceRequest },
