@@ -28,6 +28,7 @@ import { restartCommand } from './commands/restart.ts';
 import { restoreCommand } from './commands/restore.ts';
 import { rotateCaCommand } from './commands/rotate-ca.ts';
 import { scaleCommand } from './commands/scale.ts';
+import { separateCommand } from './commands/separate.ts';
 import { siteCommand } from './commands/site.ts';
 import { statusCommand } from './commands/status.ts';
 import { switchoverCommand } from './commands/switchover.ts';
@@ -84,6 +85,7 @@ const GROUPS: Readonly<Record<string, readonly ((context: Context) => Command)[]
     rebuildCommand,
     forceApplyCommand,
     recoverCommand,
+    separateCommand,
     siteCommand,
   ],
   [OTHER]: [completionCommand],

@@ -9,6 +9,7 @@ import { recordOf } from '@radondb/api';
 import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
+import { awaitsFiles, RESTORE_HELPER } from './kinds/cluster/copy/restoring-pods.ts';
 import { isPodReady } from './kinds/cluster/pod-facts.ts';
 import { LAST_APPLIED } from './kinds/cluster/resources/metadata.ts';
 import { MYSQL_CONTAINER } from './kinds/cluster/resources/pod-template.ts';
@@ -55,7 +56,10 @@ function pod(object: KubeObject): KubeObject {
     spec: {
       nodeName,
       terminationGracePeriodSeconds,
-      initContainers: [{ name: INSTALLER, image }],
+      initContainers: [
+        { name: INSTALLER, image },
+        ...(awaitsFiles(object) ? [{ name: RESTORE_HELPER }] : []),
+      ],
       containers: [{ name: MYSQL_CONTAINER, image: imageIn(object) }],
     },
     status: {

@@ -13,7 +13,7 @@ import {
   readLastStatus,
 } from '@radondb/box';
 import { Command } from 'commander';
-import { type Context, layoutOf } from '../context.ts';
+import { type Context, dataArgument, layoutOf } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { isKube, withKubeOptions } from '../kube/kube-options.ts';
 import { requireCluster } from '../login.ts';
@@ -54,7 +54,7 @@ async function showOnce(
   const { terminal } = context;
   const views = await runningViews(layout, name);
   if (views !== null) {
-    terminal.out(render(views, format, terminal));
+    terminal.out(withLocalCommands(render(views, format, terminal), context, layout, format));
     return;
   }
   const last = await lastViews(layout, name);
@@ -68,6 +68,20 @@ async function showOnce(
   );
   terminal.out(render(last, format, terminal, false));
   throw new ExitError(EXIT.notFound);
+}
+
+/** The operator words its advice for Kubernetes. Here, it has to name this data folder. */
+function withLocalCommands(
+  text: string,
+  context: Context,
+  layout: BoxLayout,
+  format: StatusFormat,
+): string {
+  if (format === 'json' || format === 'yaml') return text;
+  return text.replaceAll(
+    /(?:kubectl )?\bradondb ((?:separate|restore|reset-passwords|scale) [a-z\d-]+)/g,
+    (_, command: string) => `${commandName()} ${command}${dataArgument(context, layout)}`,
+  );
 }
 
 async function watch(

@@ -28,7 +28,7 @@ export async function changeSpec(
   terminal: Terminal,
   change: SpecChange,
 ): Promise<string> {
-  const { name, waitMs } = change;
+  const { name } = change;
   const { client, namespace, call } = access;
   await getCluster(access, name);
   await client.patch(
@@ -40,6 +40,16 @@ export async function changeSpec(
       ...(change.subresource === undefined ? {} : { subresource: change.subresource }),
     },
   );
+  return await followCluster(access, terminal, change);
+}
+
+/** Prints the progress until there is an outcome. */
+export async function followCluster(
+  access: KubeAccess,
+  terminal: Terminal,
+  change: Omit<SpecChange, 'spec'>,
+): Promise<string> {
+  const { name, waitMs } = change;
   const begin = performance.now();
   const look = patientLook(access, terminal, change);
   let said = '';

@@ -50,6 +50,7 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   ),
   fence: [read(['get', 'patch'])],
   unfence: [read(['get', 'patch'])],
+  separate: [read(['get', 'patch'])],
   pause: [read(['get', 'patch'])],
   resume: [read(['get', 'patch'])],
   scale: [read(['get']), { ...CLUSTERS, subresource: 'scale', verbs: ['patch'] }],

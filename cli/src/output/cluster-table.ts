@@ -148,6 +148,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
       ].includes(type) &&
         status === 'False') ||
       (type === 'ReplicationHealthy' && reason === CONDITION_REASONS.replicationError) ||
+      (type === 'Separated' && !isTrue(view.cluster, 'Stalled')) ||
       (type === 'Upgrading' && reason !== 'Blocked' && reason !== 'Failed') ||
       (type === 'Available' && BLOCKED.includes(reason)),
   );

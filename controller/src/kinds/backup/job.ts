@@ -4,6 +4,7 @@ import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
 import {
   CLUSTER_CONFIG_FILE,
   configMapName,
+  NOT_COPIED,
   NOT_EVICTED,
   readQuantity,
   statefulSetName,
@@ -64,7 +65,7 @@ export function jobNameOf({ metadata }: StoredBackup, number: number): string {
 export function backupJob(input: JobInput): ObjectToWrite {
   const { backup, name, cluster } = input;
   const { apiVersion, kind, metadata } = backup;
-  const labels = backupPodLabels(backup.spec.clusterRef.name);
+  const labels = { ...backupPodLabels(backup.spec.clusterRef.name), ...NOT_COPIED };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -117,6 +118,7 @@ function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V
     env: [
       { name: JOB_VARIABLES.request, value: JSON.stringify(request) },
       { name: JOB_VARIABLES.resultFile, value: RESULT_FILE },
+      { name: 'RADONDB_NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },
       ...parts.flatMap(({ env }) => env),
       ...(server && server.spec.backup?.job?.resources === undefined ? [SERVER_BUDGET] : []),
     ],

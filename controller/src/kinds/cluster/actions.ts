@@ -110,7 +110,7 @@ export interface PlannedEvent {
 
 export type Action =
   /** Creates a missing Secret with random passwords. */
-  | { readonly do: 'generate-internal'; readonly owner: SecretOwner }
+  | { readonly do: 'generate-internal'; readonly owner: SecretOwner; readonly replaces?: boolean }
   | { readonly do: 'generate-credentials'; readonly owner: SecretOwner; readonly rotation: string }
   /** A new password in the Secret of the application's account; the rest is kept. */
   | {
@@ -124,6 +124,8 @@ export type Action =
       readonly owner: SecretOwner;
       readonly cluster: Cluster;
       readonly decision: CertificateDecision;
+      /** Nothing in the existing Secrets is kept. */
+      readonly replaces?: boolean;
       /** Keys of the authority's Secret. They can hold a private key, so never log them. */
       readonly changes: SecretTexts;
       /** UIDs of the pods whose agents are not known to reload certificates. */

@@ -25,7 +25,7 @@ import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { admittedAs } from './admitted.ts';
 import { applicationNames } from './credentials.ts';
 import { findForeign, findForeignClaim } from './foreign.ts';
-import { newPassword } from './generate.ts';
+import { newInternalPasswords, newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
 import type { Admitted, Observation } from './observation.ts';
 import { orderOperation, storeOperations } from './operations/carry-out.ts';
@@ -94,8 +94,8 @@ async function carryOut(action: Action, step: Step): Promise<void> {
     case 'event':
       return deps.record(action.event);
     case 'generate-internal': {
-      const passwords = { agent: newPassword(), replication: newPassword() };
-      return await create(step, internalSecret(action.owner, passwords));
+      const secret = internalSecret(action.owner, newInternalPasswords());
+      return await (action.replaces ? replace : create)(step, secret);
     }
     case 'generate-credentials': {
       const account = { ...applicationNames(step.observation), password: newPassword() };
@@ -234,16 +234,24 @@ async function rotate(
 }
 
 async function renew(
-  { owner, cluster, decision, changes, pods }: Extract<Action, { do: 'renew-certificates' }>,
+  {
+    owner,
+    cluster,
+    decision,
+    changes,
+    pods,
+    replaces,
+  }: Extract<Action, { do: 'renew-certificates' }>,
   step: Step,
 ): Promise<void> {
   const { observation } = step;
   const { name } = owner;
+  const existing = (secret: string) => (replaces ? null : secretTexts(observation, secret)) ?? {};
   const made = await renewCertificates(
     cluster,
     {
-      authority: secretTexts(observation, authoritySecretName(name)) ?? {},
-      members: secretTexts(observation, tlsSecretName(name)) ?? {},
+      authority: existing(authoritySecretName(name)),
+      members: existing(tlsSecretName(name)),
     },
     decision,
     observation.nowMs,

@@ -7,3 +7,7 @@ import { randomBytes } from 'node:crypto';
 export function newPassword(): string {
   return randomBytes(16).toString('hex');
 }
+
+export function newInternalPasswords(): Record<'agent' | 'replication', string> {
+  return { agent: newPassword(), replication: newPassword() };
+}

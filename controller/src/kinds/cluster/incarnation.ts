@@ -80,7 +80,7 @@ function orderOf(observation: Observation): ClusterRecovery | null {
   return { id: record.id, member: record.member ?? '', epoch: record.epoch ?? 0 };
 }
 
-function hasStopped({ cluster, objects }: Observation): boolean {
+export function hasStopped({ cluster, objects }: Observation): boolean {
   const { name } = cluster.metadata;
   const sets = [statefulSetName(name), readersSetName(name)].map((set) =>
     objects.get(objectKey('StatefulSet', set)),

@@ -1,7 +1,7 @@
 /** The input of a plan: the observed state of one cluster and the current time, as plain data. */
 
-import type { MemberReport } from '@radondb/api';
-import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
+import type { Home, MemberReport } from '@radondb/api';
+import type { HeldVolume, MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
 import type { Restore } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
 import type { ResolvedSource, SourceError } from '@radondb/kube/clusters';
@@ -46,6 +46,10 @@ export interface Observation {
   readonly operator: OperatorSettings;
   /** New pods get the agent image that the cluster already has, and not the operator's. */
   readonly keepsAgentImage?: boolean;
+  /** Absent only for a new cluster whose Namespace is not in the cache yet. */
+  readonly home?: Home;
+  /** Only while a separation compares the volumes: the voters that have answered. */
+  readonly heldVolumes?: ReadonlyMap<string, HeldVolume>;
   /** The zone of each voter, where it is known. */
   readonly zones?: ReadonlyMap<string, string>;
   /** Only while the certificate of mysqld comes from a user's Secret or from cert-manager. */

@@ -28,6 +28,7 @@ import { objectKey, targetOf } from '@radondb/kube/clusters';
 import * as resources from '@radondb/kube/resources';
 import type { StoredBackup } from '../stored-backups.ts';
 import { agentImageFor } from './agent-image.ts';
+import { observeCopy } from './copy/observe.ts';
 import { observeMigration } from './migration/settings.ts';
 import type { Observation } from './observation.ts';
 import { observeProxy, type ProxyPods } from './proxy/observe.ts';
@@ -49,7 +50,8 @@ export type ReadObject = (resource: Resource, name: ObjectName) => KubeObject | 
 
 export interface ObserveDeps {
   readonly read: ReadObject;
-  readonly members: Pick<MemberClient, 'status'> & Partial<Pick<MemberClient, 'upgradeCheck'>>;
+  readonly members: Pick<MemberClient, 'status'> &
+    Partial<Pick<MemberClient, 'upgradeCheck' | 'heldVolume'>>;
   readonly operator: OperatorSettings;
   readonly client?: Pick<KubeReader, 'get' | 'list'>;
   readonly restoresOf?: (cluster: KubeObject) => readonly Restore[];
@@ -103,7 +105,8 @@ export async function observe(
   );
   signal.throwIfAborted();
   const snapshots = await observeSnapshots(deps, seen, signal);
-  const answered = { ...seen, ...snapshots, reports: new Map(reports) };
+  const copy = await observeCopy(deps, seen, signal);
+  const answered = { ...seen, ...snapshots, ...copy, reports: new Map(reports) };
   const asking = { ...deps, targetOf: (member: string) => targetOf(seen, member) };
   return { ...answered, ...(await observeUpgrade(asking, answered, signal)) };
 }

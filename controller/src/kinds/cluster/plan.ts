@@ -18,11 +18,13 @@ import { isMigrating } from '@radondb/api/status';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
 import { computeClusterStatus } from './cluster-status.ts';
+import { planHeld } from './copy/held.ts';
+import { planCopy } from './copy/plan.ts';
 import { planCredentials } from './credentials.ts';
 import { afterDdl, type DdlWait, ddlCondition, ddlOfVoters } from './ddl-wait.ts';
 import { hidesLag, withinBudget } from './disruption-budget.ts';
 import { combine, type FeaturePlan } from './feature.ts';
-import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
+import { type Kept, namesOf, settingsInUse } from './kept.ts';
 import { maintenanceGate } from './maintenance/gate.ts';
 import { gateRestarts } from './maintenance/restarts.ts';
 import { planMigration } from './migration/plan.ts';
@@ -82,10 +84,10 @@ export function fleetRequeueMs(clusters: number, plannedMs: number, random: numb
   return Math.max(plannedMs, Math.round(clusters * IDLE_MS_PER_CLUSTER * (0.5 + random)));
 }
 
-export function planMysqlCluster(observation: Observation): Plan {
-  const { cluster: stored, problems } = readSpec(observation);
-  const wanted = stored && withAutoscaledReaders(observation, stored);
-  const kept = keptDecisions(observation, wanted?.spec ?? null);
+export function planMysqlCluster(observed: Observation): Plan {
+  const { cluster: stored, problems } = readSpec(observed);
+  const copy = planCopy(observed, stored && withAutoscaledReaders(observed, stored));
+  const { observation, cluster: wanted, kept } = copy;
   const upgrade = planUpgrade(observation, wanted, kept);
   const { cluster } = upgrade;
   const given = kept && { ...kept, version: upgrade.floor };
@@ -97,7 +99,9 @@ export function planMysqlCluster(observation: Observation): Plan {
   const work =
     inForce === null || kept === null
       ? keepWork(observation)
-      : planWork(observation, inForce, kept, { tls, upgrade });
+      : copy.isHeld
+        ? { ...keepWork(observation), actions: planHeld(observation, inForce, kept) }
+        : planWork(observation, inForce, kept, { tls, upgrade });
   const { rollout, pods, unset, ddl } = work;
   const seen: OperationsInput = {
     cluster: observation.cluster,
@@ -122,7 +126,7 @@ export function planMysqlCluster(observation: Observation): Plan {
     planReadOnly(observation, cluster, inForce !== null),
     planMigration(observation, inForce, work.restartRevision),
     // Before `work`, because pods need the TLS Secrets.
-    tls,
+    copy.isHeld ? {} : tls,
     work,
     planCredentials(observation, inForce),
     verifyStatus(observation, members),
@@ -135,6 +139,7 @@ export function planMysqlCluster(observation: Observation): Plan {
     tlsStatus(observation, inForce, tls),
     siteGaps(observation, cluster),
     planProxy(observation, inForce, tls, kept?.defaultsVersion),
+    copy,
   ]);
   const status = computeClusterStatus({
     observation,
@@ -263,7 +268,7 @@ function planWork(
   };
   const gated = gateRestarts({
     observation,
-    gate: upgrading.ignoresWindow ? { ...gate, isOpen: true } : gate,
+    gate: upgrading.ignoresWindow || kept.separation?.step ? { ...gate, isOpen: true } : gate,
     kept,
     model,
     pods,

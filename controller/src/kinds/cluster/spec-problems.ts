@@ -20,9 +20,14 @@ export function keptProblems(
 ): readonly FieldProblem[] {
   if (kept === null) return [];
   const { spec } = cluster;
-  return [
+  const ofSeries = [
     ...(kept.version === null ? [] : checkNoDowngrade(kept.version, spec.mysql.version)),
     ...checkRetainedSeries(observation, spec.mysql.version),
+  ];
+  // A separation replaces the Secrets and the configuration while no mysqld runs.
+  if ((kept.separation?.step ?? 'open') !== 'open') return ofSeries;
+  return [
+    ...ofSeries,
     ...checkPasswords(observation, spec.replicas),
     ...checkUndoCopies(observation, spec.replicas),
     ...checkAuthority(observation, spec.replicas),

@@ -5,6 +5,7 @@ import {
   configMapName,
   FIRST_DEFAULTS_VERSION,
   MEMBER_PORTS,
+  NOT_COPIED,
   PASSWORDS_ANNOTATION,
   readQuantity,
 } from '@radondb/api';
@@ -30,6 +31,7 @@ export function configMap(model: ClusterModel): DesiredObject {
       ...(model.pinsCredentials && { [CREDENTIALS_ANNOTATION]: model.secrets.credentials ?? '' }),
       ...(model.passwordsRevision && { [PASSWORDS_ANNOTATION]: model.passwordsRevision }),
     },
+    labels: NOT_COPIED,
     fields: {
       data: {
         [CLUSTER_CONFIG_FILE]: `${JSON.stringify(clusterConfig(model), null, 2)}\n`,
@@ -44,7 +46,8 @@ export function clusterConfig(model: ClusterModel): ClusterConfig {
 }
 
 function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevision'> {
-  const { readers } = model;
+  const { readers, home, serviceAccountUid, separation } = model;
+  const replaces = separation?.replaces && separation.formerIds[0];
   return {
     formatVersion: 1,
     clusterId: model.clusterId,
@@ -54,6 +57,9 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
       ? {}
       : { defaultsVersion: model.defaultsVersion }),
     ...(model.recovery === undefined ? {} : { recovery: model.recovery }),
+    ...(home && { home }),
+    ...(home && serviceAccountUid && { serviceAccountUid }),
+    ...(separation && { separation }),
     members: model.members,
     ...(readers === null || readers.members.length === 0
       ? {}
@@ -61,7 +67,9 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     ports: MEMBER_PORTS,
     ...haSettings(model),
     durability: model.durability,
-    ...(model.backup && { backup: backupConfigOf(model.backup, model.namespace) }),
+    ...(model.backup && {
+      backup: { ...backupConfigOf(model.backup, model.namespace), ...(replaces && { replaces }) },
+    }),
     ...(model.sites && { sites: siteSettings(model.sites, model) }),
     ...(model.migrates && { migrates: true }),
     ...(model.fromSnapshot?.length ? { fromSnapshot: model.fromSnapshot } : {}),
@@ -119,6 +127,9 @@ export function restartConfig(model: ClusterModel): unknown {
     bootstrap: _b,
     defaultsVersion: _v,
     recovery: _c,
+    home: _home,
+    serviceAccountUid: _account,
+    separation: _separation,
     members: _m,
     readers: _r,
     dynamicRevision: _d,

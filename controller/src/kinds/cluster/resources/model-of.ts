@@ -19,7 +19,8 @@ import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 
 /** Decisions that persist between reconciles in the ConfigMap. The ID is also on the volumes. */
-export interface KeptDecisions {
+export interface KeptDecisions
+  extends Pick<ClusterModel, 'home' | 'serviceAccountUid' | 'separation'> {
   readonly clusterId: string;
   readonly members: readonly ClusterConfigMember[];
   /** Null if there are no readers and no StatefulSet of former ones. */
@@ -47,6 +48,8 @@ export interface OperatorSettings extends OperatorModel {
   readonly mysqlImages: Readonly<Record<'9.7' | '8.4', string>>;
   /** The DNS domain of the Kubernetes cluster, for certificates. Default: cluster.local. */
   readonly clusterDomain?: string;
+  /** Identifies a copied local data folder, whose Namespaces have the UIDs of the original. */
+  readonly localCopy?: string | undefined;
   /** Where applications reach a local cluster, in place of its Services. Null: not known yet. */
   readonly localEndpoint?: (cluster: {
     readonly namespace: string;

@@ -3,7 +3,13 @@
  * operator's settings.
  */
 
-import type { ClusterConfigMember, ClusterRecovery, CompleteMysqlClusterSpec } from '@radondb/api';
+import type {
+  ClusterConfigMember,
+  ClusterRecovery,
+  CompleteMysqlClusterSpec,
+  Home,
+  Separation,
+} from '@radondb/api';
 import type {
   AutoscaleSettings,
   BinlogRetention,
@@ -48,6 +54,10 @@ export interface ClusterModel {
   readonly defaultsVersion: number;
   /** The recovery or restore that is starting this timeline, if any. */
   readonly recovery?: ClusterRecovery;
+  /** As in `ClusterConfig`. */
+  readonly home?: Home | undefined;
+  readonly serviceAccountUid?: string | undefined;
+  readonly separation?: Separation | undefined;
   readonly mysql: {
     readonly version: '9.7' | '8.4';
     readonly image: string;

@@ -4,8 +4,8 @@ import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
 /**
- * Lets members set role labels, and mark a pod on a lost node as not ready. They have no access to
- * other objects.
+ * Lets members set role labels, mark a pod on a lost node as not ready, and read the UID of their
+ * Namespace. They have no access to other objects.
  */
 export function role(model: ClusterModel): DesiredObject {
   return objectOf({
@@ -21,6 +21,12 @@ export function role(model: ClusterModel): DesiredObject {
             (member) => member.name,
           ),
           verbs: ['patch'],
+        },
+        {
+          apiGroups: [''],
+          resources: ['namespaces'],
+          resourceNames: [model.namespace],
+          verbs: ['get'],
         },
       ],
     },

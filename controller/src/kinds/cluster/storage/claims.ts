@@ -4,6 +4,7 @@ import { type Action, EVENT_REASONS } from '../actions.ts';
 import { covers } from '../resources/covers.ts';
 import { SERIES_LABEL } from '../resources/metadata.ts';
 import type { ClusterModel } from '../resources/model.ts';
+import { stampAnnotation } from '../resources/stamp.ts';
 import { DECLARED_CLASS, FROM_SNAPSHOT, volumeClaim } from '../resources/volume-claim.ts';
 import type { Growth } from './growth.ts';
 import {
@@ -63,6 +64,7 @@ function claimOf(
   const snapshot = volume.claim.metadata.annotations?.[FROM_SNAPSHOT];
   const annotations = {
     ...claim.metadata.annotations,
+    ...stampAnnotation(model, volume.claim),
     [DECLARED_SIZE]: declared.size,
     // An apply cannot remove what the creation of the claim has set.
     ...(snapshot && hasData && { [FROM_SNAPSHOT]: '' }),

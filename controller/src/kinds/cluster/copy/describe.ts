@@ -1,0 +1,104 @@
+/** The conditions of a cluster that is being separated, or that cannot use a part of its spec. Pure. */
+import {
+  type CompleteMysqlCluster,
+  SEPARATION_REASONS as R,
+  SEPARATED,
+  type SeparationChoice,
+  separateCommand,
+} from '@radondb/api';
+import type { ConditionDraft } from '@radondb/api/status';
+import type { Observation } from '../observation.ts';
+import { openPrimary } from '../open-primary.ts';
+import { describeVolumes } from './choose-volume.ts';
+import { restoringPods } from './restoring-pods.ts';
+import type { Step } from './steps.ts';
+import { withoutSuspended } from './suspended.ts';
+
+type Verdict = readonly [reason: string, message: string];
+
+interface Seen {
+  readonly observation: Observation;
+  readonly cluster: CompleteMysqlCluster;
+  readonly voters: readonly string[];
+}
+
+export function separationConditions(seen: Seen, step: Step): readonly ConditionDraft[] {
+  const verdict =
+    step.separation.step === undefined ? suspension(seen, step) : progress(seen, step);
+  if (verdict === null) return [];
+  const [reason, message] = verdict;
+  const condition = (type: string, is: boolean): ConditionDraft => ({
+    type,
+    status: is ? 'True' : 'False',
+    reason,
+    message,
+  });
+  // From the step `open` on, the members explain their own state.
+  if ((step.separation.step ?? 'open') === 'open' || seen.cluster.spec.replicas === 0)
+    return [condition(SEPARATED, false)];
+  return [
+    ...[SEPARATED, 'Ready', 'Available'].map((type) => condition(type, false)),
+    condition('Reconciling', reason === R.separating),
+    condition('Stalled', reason !== R.separating),
+  ];
+}
+
+function commandOf({ cluster }: Seen, { clusterId }: Step, choice: SeparationChoice): string {
+  const { name, namespace = 'default' } = cluster.metadata;
+  return separateCommand({ name, namespace, clusterId }, choice);
+}
+
+function progress(seen: Seen, step: Step): Verdict {
+  const { observation, cluster, voters } = seen;
+  const { separation, waitsFor, recovery } = step;
+  const { heldVolumes = new Map() } = observation;
+  const subject = separation.isCopy
+    ? 'The volumes are a copy, so the cluster gets its own identity.'
+    : 'The cluster is starting a new timeline.';
+  const working = (what: string): Verdict => [R.separating, `${subject} ${what}`];
+  const choose = `${commandOf(seen, step, 'new-timeline')} --from MEMBER`;
+  if (cluster.spec.paused || cluster.spec.replicas === 0)
+    return working('This continues when it is neither paused nor hibernated.');
+  switch (waitsFor) {
+    case 'members':
+      return working(
+        `Waiting for ${voters.filter((it) => !heldVolumes.has(it)).join(', ')} to report their transactions. If a volume is lost, continue without its writes: ${choose}`,
+      );
+    case 'volume':
+      return [
+        R.volumesUnusable,
+        `Cannot tell which volume has the latest data: ${describeVolumes(heldVolumes)}. To keep the data of one member and rebuild the others, run: ${choose}`,
+      ];
+    case 'data':
+      return [
+        R.volumesUnusable,
+        'The volume claims were copied without their data. Restore them with their data, or delete the MysqlCluster and its claims and create the cluster from a backup.',
+      ];
+    case 'choice':
+      return [
+        R.choiceRequired,
+        `The volumes are a copy of a cluster that has ${cluster.spec.sites ? 'another site' : 'an unfinished migration'}. If the original no longer exists and this cluster takes its place, use --replace in the following command. To open it as a separate cluster, run: ${commandOf(seen, step, 'independent')}`,
+      ];
+    case undefined:
+  }
+  const restoring = restoringPods(observation).join(', ');
+  if (restoring) return working(`Waiting for Velero to restore the files of ${restoring}.`);
+  if (separation.step === 'stop') return working('Stopping all members.');
+  if (recovery === undefined || separation.step === 'compare' || openPrimary(observation) !== null)
+    return working('Starting the members.');
+  return working(`Starting from the data of ${recovery.member}.`);
+}
+
+function suspension(seen: Seen, step: Step): Verdict | null {
+  const { spec } = seen.cluster;
+  const { backup, sites } = withoutSuspended(seen.cluster, step.separation).spec;
+  const link =
+    spec.sites && !sites
+      ? 'This copy does not use spec.sites, which names the other site of the original. Remove that field. '
+      : '';
+  if (!spec.backup || backup) return link ? [R.siteOfOriginal, link.trim()] : null;
+  return [
+    R.storeOfOriginal,
+    `${link}This cluster is a copy and takes no backups, because spec.backup.store is the store of the original, which may have later writes. If the original still exists, set another bucket or prefix. Only if it is gone and this cluster takes its place, run: ${commandOf(seen, step, 'replace')}`,
+  ];
+}

@@ -1,0 +1,74 @@
+/** The writes for a cluster whose members may not run mysqld yet. Pure. */
+import {
+  authoritySecretName,
+  type CompleteMysqlCluster,
+  configMapName,
+  internalSecretName,
+  tlsSecretName,
+} from '@radondb/api';
+import { objectKey } from '@radondb/kube/clusters';
+import type { Action } from '../actions.ts';
+import { type Kept, namesOf, readConfig } from '../kept.ts';
+import type { Observation } from '../observation.ts';
+import { planObjects } from '../plan-objects.ts';
+import { planSecrets } from '../plan-secrets.ts';
+import { modelOf } from '../resources/model-of.ts';
+import { planTls } from '../tls/plan.ts';
+import { restoringPods } from './restoring-pods.ts';
+
+export function planHeld(
+  observation: Observation,
+  cluster: CompleteMysqlCluster,
+  kept: Kept,
+): readonly Action[] {
+  const { separation } = kept;
+  const isStopped =
+    separation?.step === 'compare' && readConfig(observation)?.separation?.step === 'stop';
+  // No rollout compares the revisions of these pods.
+  const secrets = { tls: '', credentials: '' };
+  const model = modelOf({ cluster, kept, secrets, operator: observation.operator });
+  const isRestoring = restoringPods(observation).length > 0;
+  const objects = planObjects(observation, model)
+    // A StatefulSet without replicas would adopt the pods and delete them.
+    .actions.filter((it) => it.do !== 'event' && !(isRestoring && isOfStatefulSet(it)))
+    .map((it) => ifUnchanged(observation, it));
+  return [
+    ...planOwnSecrets(observation, cluster, kept, isStopped && separation.isCopy),
+    ...objects,
+  ];
+}
+
+/** @param replaces the CA and the internal passwords are generated as for a new cluster */
+function planOwnSecrets(
+  observation: Observation,
+  cluster: CompleteMysqlCluster,
+  kept: Kept,
+  replaces: boolean,
+): readonly Action[] {
+  const objects = new Map(observation.objects);
+  for (const nameOf of replaces ? [authoritySecretName, tlsSecretName, internalSecretName] : [])
+    objects.delete(objectKey('Secret', nameOf(cluster.metadata.name)));
+  const seen = { ...observation, objects };
+  // The original's CA must not sign anything for the copy.
+  const mayIssue = kept.separation?.step !== 'stop';
+  return [
+    ...(mayIssue ? planTls(seen, cluster, namesOf(kept).members).actions : []),
+    ...planSecrets(seen, cluster, null).actions,
+  ].map((it) =>
+    it.do === 'renew-certificates' || it.do === 'generate-internal' ? { ...it, replaces } : it,
+  );
+}
+
+function isOfStatefulSet(action: Action): boolean {
+  if (action.do === 'recreate-stateful-set') return true;
+  return action.do === 'apply' && action.desired.resource.kind === 'StatefulSet';
+}
+
+/** A plan that was made from a stale cache must not undo a later step. */
+function ifUnchanged({ objects, cluster }: Observation, action: Action): Action {
+  const map = objects.get(objectKey('ConfigMap', configMapName(cluster.metadata.name)));
+  if (!map || action.do !== 'apply' || action.desired.resource.kind !== 'ConfigMap') return action;
+  const { resource, object } = action.desired;
+  const metadata = { ...object.metadata, resourceVersion: map.metadata.resourceVersion };
+  return { do: 'apply', desired: { resource, object: { ...object, metadata } } };
+}

@@ -1,0 +1,140 @@
+/** Decides the identity of a cluster, and what the other features see of a copy. Pure. */
+import {
+  type ClusterConfig,
+  type CompleteMysqlCluster,
+  isSameLineage,
+  parseSeparationRequest,
+  SEPARATE_ANNOTATION,
+  SEPARATED,
+  SEPARATION_REASONS,
+  type Separation,
+  statefulSetName,
+} from '@radondb/api';
+import { objectKey } from '@radondb/kube/clusters';
+import type { FeaturePlan } from '../feature.ts';
+import { type Kept, keptDecisions, namesOf, readConfig } from '../kept.ts';
+import type { Observation } from '../observation.ts';
+import { firstMembers, readersOf } from '../resources/model-of.ts';
+import { stampOf } from '../resources/stamp.ts';
+import { storedStatus } from '../status/part.ts';
+import { separationConditions } from './describe.ts';
+import { originOf, voterClaims } from './origin.ts';
+import { beginCopy, beginNewTimeline, nextStep, type Step } from './steps.ts';
+import { withoutSuspended } from './suspended.ts';
+
+export interface CopyPlan extends FeaturePlan {
+  /** Both are without the parts of the spec that belong to the original. */
+  readonly observation: Observation;
+  readonly cluster: CompleteMysqlCluster | null;
+  readonly kept: Kept | null;
+  /** No member may run mysqld, and `planHeld` replaces the usual work. */
+  readonly isHeld: boolean;
+}
+
+/** @param wanted null if the spec is invalid */
+export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null): CopyPlan {
+  const config = readConfig(seen);
+  const { step, obstacle } = wanted === null ? {} : decide(seen, wanted, config);
+  const separation = step?.separation ?? (config ?? stampIn(seen))?.separation;
+  const isHeld = (step?.separation.step ?? 'open') !== 'open';
+  const cluster = wanted && separation ? withoutSuspended(wanted, separation) : wanted;
+  const visible = cluster && separation ? asSeenByCopy(seen, cluster, separation) : seen;
+  // A member that still answers has the former identity.
+  const observation = isHeld ? { ...visible, reports: new Map() } : visible;
+  const usual = keptDecisions(observation, cluster?.spec ?? null);
+  const account = objectKey('ServiceAccount', statefulSetName(seen.cluster.metadata.name));
+  const kept = usual && {
+    ...(step && isHeld ? withIdentity(seen, usual, step) : usual),
+    home: seen.home,
+    serviceAccountUid: seen.objects.get(account)?.metadata.uid ?? config?.serviceAccountUid,
+    separation,
+  };
+  const { formerNamespaces = [] } = separation ?? {};
+  const { voters } = namesOf(kept);
+  const reason = SEPARATION_REASONS.requestIgnored;
+  return {
+    observation,
+    cluster,
+    kept,
+    isHeld,
+    isBusy: separation?.step !== undefined,
+    fields: formerNamespaces.length > 0 ? { copy: { formerNamespaces } } : {},
+    conditions: [
+      ...(step && wanted
+        ? separationConditions({ observation: seen, cluster: wanted, voters }, step)
+        : []),
+      ...(obstacle
+        ? [{ type: SEPARATED, status: 'False', reason, message: obstacle } as const]
+        : []),
+    ],
+  };
+}
+
+/** A cluster that is created again on retained claims has no ConfigMap. */
+function stampIn(observation: Observation): ReturnType<typeof stampOf> {
+  return voterClaims(observation)
+    .map(stampOf)
+    .find((it) => it?.uid === observation.home?.uid);
+}
+
+function decide(
+  observation: Observation,
+  { spec, metadata }: CompleteMysqlCluster,
+  config: ClusterConfig | null,
+): { readonly step?: Step | undefined; readonly obstacle?: string } {
+  const origin = originOf(observation, config);
+  if (origin !== null) return { step: beginCopy({ observation, spec }, origin) };
+  if (config === null) return {};
+  const text = metadata.annotations?.[SEPARATE_ANNOTATION];
+  const asked = parseSeparationRequest(text);
+  const isVoter = config.members.some(({ name }) => name === (asked?.member ?? name));
+  const isOurs = asked !== null && isSameLineage(asked.clusterId, config.clusterId);
+  const request = isOurs && isVoter ? asked : null;
+  const input = { observation, spec, config, request };
+  const step = config.separation && nextStep(input, config.separation);
+  if (text && (asked === null || (isOurs && !isVoter))) {
+    const obstacle = `The annotation ${SEPARATE_ANNOTATION} must be CLUSTER_ID/replace, CLUSTER_ID/independent or CLUSTER_ID/new-timeline, optionally followed by /VOTER.`;
+    return { step, obstacle };
+  }
+  // With a member, the request only chooses a volume during a separation.
+  const isNew = request?.choice === 'new-timeline' && request.member === undefined;
+  if (!isNew || request.clusterId !== config.clusterId || step?.separation.step) return { step };
+  const begun = beginNewTimeline(input);
+  const obstacle = `Cannot start the new timeline of ${SEPARATE_ANNOTATION} while a voter does not answer, or the cluster is paused or recovering.`;
+  return begun === null ? { step, obstacle } : { step: begun };
+}
+
+function withIdentity({ cluster }: Observation, kept: Kept, step: Step): Kept {
+  const { name, namespace = 'default' } = cluster.metadata;
+  const { clusterId, recovery, separation } = step;
+  const identity = { name, namespace, clusterId };
+  const { recovery: _ofOriginal, ...rest } = kept;
+  return {
+    ...rest,
+    clusterId,
+    ...(recovery && { recovery }),
+    members: firstMembers(identity, kept.members.length),
+    readers: kept.readers && readersOf(identity, kept.readers.length),
+    bootstrap: false,
+    isHalted: separation.step !== 'compare',
+  };
+}
+
+/** Some features read the stored object. In a copied local folder, it has the original's status. */
+function asSeenByCopy(
+  observation: Observation,
+  { spec }: CompleteMysqlCluster,
+  { isIndependent }: Separation,
+): Observation {
+  const stored = { ...(observation.cluster['spec'] as Partial<typeof spec>) };
+  for (const field of ['backup', 'sites', 'bootstrap', 'migration'] as const)
+    if (spec[field] === undefined) delete stored[field];
+  const status = { ...storedStatus(observation) };
+  const visible = { ...observation, cluster: { ...observation.cluster, spec: stored } };
+  if (!isIndependent) return visible;
+  delete visible.migration;
+  delete status.migration;
+  if (spec.sites === undefined) delete status.sites;
+  if (observation.cluster['status'] === undefined) return visible;
+  return { ...visible, cluster: { ...visible.cluster, status } };
+}
