@@ -36,6 +36,11 @@ export async function runJob(signal: AbortSignal, pod: JobPod): Promise<number> 
   let exitCode = 0;
   try {
     const { store: settings, timeline, task } = readRequest(env);
+    if ((env['RADONDB_NAMESPACE'] ?? timeline.namespace) !== timeline.namespace)
+      throw new BackupError(
+        'InvalidRequest',
+        `This Job was copied from the namespace ${timeline.namespace}`,
+      );
     const { report, current } = publishProgress(env, log);
     const store = await openStore(settings, storeMounts(env), {
       patienceMs: STORE_PATIENCE_MS,

@@ -7,6 +7,7 @@ import { TlsFiles } from '@radondb/agent-client';
 import { CLUSTER_CONFIG_FILE, PROXY_FILES, recordOf, TLS_FILES } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
 import type { KnownAccounts } from '../known-accounts.ts';
+import { podNamespace } from './pod-namespace.ts';
 
 export interface MemberList {
   /** It changes with a restore in place and with a quorum recovery. */
@@ -25,6 +26,13 @@ export function parseMemberList(text: string): MemberList {
   return { clusterId: typeof clusterId === 'string' ? clusterId : '', hosts };
 }
 
+/** A copied ConfigMap names the members of the original, and clients must not be sent there. */
+export function withinNamespace(list: MemberList, namespace: string | undefined): MemberList {
+  const isForeign = (host: string): boolean =>
+    namespace !== undefined && host.endsWith('.svc') && !host.endsWith(`.${namespace}.svc`);
+  return { ...list, hosts: new Map([...list.hosts].filter(([, host]) => !isForeign(host))) };
+}
+
 export class Mounts {
   /** For the agents' API. */
   readonly identity: TlsFiles;
@@ -36,6 +44,7 @@ export class Mounts {
     authority: async () => this.server.current().ca.toString(),
   };
   readonly #root: string;
+  readonly #namespace = podNamespace();
 
   /** @throws if the certificates cannot be used */
   constructor(root: string, log: EventLog) {
@@ -48,7 +57,8 @@ export class Mounts {
   }
 
   async members(): Promise<MemberList> {
-    return parseMemberList(await this.#read('config', CLUSTER_CONFIG_FILE));
+    const list = parseMemberList(await this.#read('config', CLUSTER_CONFIG_FILE));
+    return withinNamespace(list, this.#namespace);
   }
 
   /** Empty if the files are not in use. It is read first, so it is never newer than they are. */

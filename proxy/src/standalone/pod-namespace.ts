@@ -1,0 +1,15 @@
+/** Lets a pod without a ServiceAccount token notice that it was copied into another namespace. */
+import { readFileSync } from 'node:fs';
+
+/** The kubelet begins the search list with `NAMESPACE.svc.DOMAIN svc.DOMAIN`. */
+export function namespaceIn(resolvConf: string): string | undefined {
+  return /^search\s+([a-z\d-]+)\.(svc\.\S+)\s+\2(?:\s|$)/m.exec(resolvConf)?.[1];
+}
+
+export function podNamespace(): string | undefined {
+  try {
+    return namespaceIn(readFileSync('/etc/resolv.conf', 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
