@@ -7,6 +7,7 @@ import { type Applied, checkApplied } from './cluster/check-applied.ts';
 import { clusterFolders, localName } from './cluster/cluster-folders.ts';
 import { requireKeptPorts } from './cluster/cluster-ports.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
+import { dropCopiedWorkloads, leaveOriginalFolder } from './cluster/copied-folder.ts';
 import type { LocalCluster } from './cluster/local-cluster.ts';
 import { LocalClusters } from './cluster/local-clusters.ts';
 import { requireSeries } from './cluster/require-series.ts';
@@ -128,6 +129,9 @@ class RunningBox implements Box {
   async start(): Promise<void> {
     const { layout } = this;
     const { onlyIfEmpty, signal, env, onProgress } = this.#options;
+    const original = await leaveOriginalFolder(layout);
+    if (original !== null)
+      this.#log.info({ original }, 'the data folder is a copy; it gets its own ports and identity');
     const ended = await endOrphans(layout.root);
     if (ended.length > 0) {
       const pids = ended.map(({ pid }) => pid);
@@ -179,6 +183,7 @@ class RunningBox implements Box {
       void this.#refresh();
       return this.views();
     });
+    await dropCopiedWorkloads(layout, client, signal);
     await this.#applyOrResume(client, tools);
     const issueToken = kube ? tokensOfKube(api, this.#ended.signal) : tokensOfOwnApi(layout.api);
     await this.#run(client, { api, issueToken, addresses, tools, programs });

@@ -15,6 +15,7 @@ export { readLocalState } from './cluster/local-state.ts';
 export { upgradeWarnings } from './cluster/upgrade-warnings.ts';
 export * from './command-name.ts';
 export { type BoxClient, connectBox } from './control/client.ts';
+export { originalOf } from './data-folder/identity.ts';
 export {
   type BoxLayout,
   boxLayout,

@@ -7,6 +7,7 @@ import {
   LOOPBACK,
   type Login,
   NotFoundError,
+  originalOf,
   readCredentials,
   readLocalState,
 } from '@radondb/box';
@@ -18,6 +19,11 @@ export async function readLogin(
   endpoint: 'primary' | 'replicas',
 ): Promise<Login> {
   await requireCluster(layout, name);
+  const original = await originalOf(layout.root);
+  if (original !== null)
+    throw new NotFoundError(
+      `${layout.root} is a copy of ${original}, and gets its own ports when you start it with "${commandName()} up"`,
+    );
   const files = clusterLayout(layout, name);
   const state = await readLocalState(files.stateFile);
   const credentials = await readCredentials(files.credentialsFile);

@@ -244,6 +244,7 @@ export class LocalCluster {
       ...(operations && { operations }),
       ...(quorumLoss && { quorumLoss }),
       ...(stored?.maintenance && { maintenance: stored.maintenance }),
+      ...(stored?.copy && { copy: stored.copy }),
       ...(stored?.verify && { verify: stored.verify }),
       ...(stored?.migration && { migration: stored.migration }),
       ...(stored?.restore && { restore: stored.restore }),

@@ -1,11 +1,12 @@
 /** Starts the local control plane: the Kubernetes API, the webhook and the controller. */
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createSources, runControllers } from '@radondb/controller';
 import { createRuntimeMetrics } from '@radondb/kube';
 import { startWebhook, TlsHolder } from '@radondb/webhook';
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
+import { readIdentity } from '../data-folder/identity.ts';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';
 import { openPki } from '../pki/pki.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
@@ -78,6 +79,7 @@ async function startOperator(
   const sources = createSources({ client: controller.client, logger });
   const following = sources.run(end.signal);
   const stop = new AbortController();
+  const folder = await readIdentity(dirname(dataDir));
   const controllers = runControllers({
     client: controller.client,
     sources,
@@ -86,6 +88,7 @@ async function startOperator(
       namespace: OPERATOR_NAMESPACE,
       mysqlImages: MYSQL_IMAGES,
       isSingleMachine: true,
+      localCopy: folder?.copy && folder.id,
       localEndpoint: (cluster) => localEndpoint(dataDir, cluster),
     },
     instance: `box-${process.pid}`,

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { isRecord } from '@radondb/api';
+import { originalOf } from '../data-folder/identity.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
@@ -26,10 +27,10 @@ export async function writeControlAddress(
   await writeFileAtomic(layout.controlFile, `${JSON.stringify(address)}\n`, { mode: 0o600 });
 }
 
-/** @returns null if the address file is missing or invalid */
+/** @returns null if the address file is missing, invalid, or copied from another folder */
 export async function readControlAddress(layout: BoxLayout): Promise<ControlAddress | null> {
   const value = await readJson(layout.controlFile).catch(() => null);
-  if (!isRecord(value)) return null;
+  if (!isRecord(value) || (await originalOf(layout.root)) !== null) return null;
   const { kind, path, port, token } = value;
   if (kind === 'socket' && typeof path === 'string') return { kind, path };
   if (kind === 'port' && typeof port === 'number' && typeof token === 'string') {

@@ -10,7 +10,8 @@ import { HeldError } from '../errors.ts';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { bootId, isAlive, type ProcessIdentity, startTimeOf } from '../processes/proc.ts';
-import type { BoxLayout } from './layout.ts';
+import { originalOf } from './identity.ts';
+import { type BoxLayout, boxLayout } from './layout.ts';
 
 /** The process that holds the lock of a data folder. */
 export interface LockHolder extends ProcessIdentity {
@@ -47,7 +48,7 @@ export async function takeLock(layout: BoxLayout, command: string): Promise<Lock
   }
   return {
     release: async () => {
-      const holder = parseHolder(await readJson(layout.lockFile).catch(() => null));
+      const holder = await readHolder(layout);
       if (holder?.pid === process.pid) await rm(layout.lockFile, { force: true });
     },
   };
@@ -55,8 +56,11 @@ export async function takeLock(layout: BoxLayout, command: string): Promise<Lock
 
 /** The holder of the lock, or null if there is no lock or its process has exited. */
 export async function findHolder(layout: BoxLayout): Promise<LockHolder | null> {
-  const holder = parseHolder(await readJson(layout.lockFile).catch(() => null));
+  const holder = await readHolder(layout);
   if (holder === null || holder.bootId !== (await bootId())) return null;
+  // A copy of a running folder has the lock file of the original.
+  const original = await originalOf(layout.root);
+  if (original !== null && (await readHolder(boxLayout(original)))?.pid === holder.pid) return null;
   return (await isAlive(holder)) ? holder : null;
 }
 
@@ -67,7 +71,8 @@ export function heldMessage(layout: BoxLayout, holder: LockHolder): string {
   );
 }
 
-function parseHolder(value: unknown): LockHolder | null {
+async function readHolder(layout: BoxLayout): Promise<LockHolder | null> {
+  const value = await readJson(layout.lockFile).catch(() => null);
   if (!isRecord(value)) return null;
   const { pid, startTime, bootId: boot, since, command } = value;
   if (typeof pid !== 'number' || typeof startTime !== 'string') return null;
