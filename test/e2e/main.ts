@@ -1,5 +1,4 @@
 /** `npm run test:e2e`: real kubelets, real pods, clients through the Services. */
-import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Gate, openGate } from '../../scripts/src/testing/gate.ts';
@@ -10,8 +9,8 @@ import { exitCodeOf } from '../../scripts/src/testing/verdict.ts';
 import { textTable } from '../chaos/text-table.ts';
 import { seededRandom } from '../checker/random.ts';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
-import { type PreviousVersion, prepareImages, previousVersion } from '../nodes/images.ts';
-import { installOperator, ok } from '../nodes/operator.ts';
+import { prepareImages, previousVersion } from '../nodes/images.ts';
+import { installOperator, installPrevious, ok } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { findKubeRouter, findPrograms } from '../nodes/programs.ts';
 import { saveWitness } from '../nodes/witness.ts';
@@ -34,7 +33,7 @@ import { LOST_PROXY_SCENARIOS } from './scenarios/lost-proxy.ts';
 import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
 import { MIGRATION_SCENARIOS } from './scenarios/migration.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
-import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS } from './scenarios/operator.ts';
+import { OPERATOR_SCENARIOS, UPGRADE_SCENARIOS } from './scenarios/operator.ts';
 import { POLICY_SCENARIOS } from './scenarios/policies.ts';
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
 import { PROXY_SCENARIOS } from './scenarios/proxy.ts';
@@ -223,30 +222,6 @@ async function record(gate: Gate, { name, began }: Running, outcome: Outcome): P
     durationMs: performance.now() - began,
     output: `${[describe(outcome), ...outcome.timeline, ...outcome.problems].join('\n')}\n`,
   });
-}
-
-/** Its images may have the names of this version's, so they are given others first. */
-async function installPrevious(
-  nodes: NodeCluster,
-  { archive, manifest }: PreviousVersion,
-): Promise<void> {
-  await nodes.importImages(archive);
-  const text = await readFile(manifest, 'utf8');
-  // The first release named its images radondb/mysql-*, which containerd reads as docker.io.
-  const registry = text.includes('registry.invalid/') ? 'registry.invalid' : 'docker.io/radondb';
-  const version = /\/mysql-operator:([\w.]+)/.exec(text)?.[1];
-  for (const node of nodes.nodes)
-    for (const image of IMAGES)
-      await node.nameImage(
-        `${image.replace('registry.invalid', registry)}:${version}`,
-        `${image}:previous`,
-      );
-  const file = join(nodes.folder, 'previous.yaml');
-  await writeFile(
-    file,
-    text.replaceAll(/[\w.]+(\/mysql-[a-z]+):[\w.]+/g, 'registry.invalid$1:previous'),
-  );
-  await installOperator(nodes, file);
 }
 
 const NOTHING: Outcome = {

@@ -1,11 +1,13 @@
 /** The operator as it is shipped: manifests/install.yaml. */
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
 import type { NodeCluster } from './cluster.ts';
+import type { PreviousVersion } from './images.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+export const IMAGES = ['registry.invalid/mysql-operator', 'registry.invalid/mysql-agent'];
 export const OPERATOR_NAMESPACE = 'radondb-system';
 
 /** Settles when its Deployments are Available. @param file of another version. @throws Error with what kubectl said */
@@ -29,4 +31,28 @@ export async function ok(
   const { code, stdout, stderr } = await kubectl(args, { timeoutMs, signal });
   if (code === 0) return stdout;
   throw new Error(`kubectl ${args.join(' ')}: ${stderr.trim()}`);
+}
+
+/** Its images may have the names of this version's, so they are given others first. */
+export async function installPrevious(
+  nodes: NodeCluster,
+  { archive, manifest }: PreviousVersion,
+): Promise<void> {
+  await nodes.importImages(archive);
+  const text = await readFile(manifest, 'utf8');
+  // The first release named its images radondb/mysql-*, which containerd reads as docker.io.
+  const registry = text.includes('registry.invalid/') ? 'registry.invalid' : 'docker.io/radondb';
+  const version = /\/mysql-operator:([\w.]+)/.exec(text)?.[1];
+  for (const node of nodes.nodes)
+    for (const image of IMAGES)
+      await node.nameImage(
+        `${image.replace('registry.invalid', registry)}:${version}`,
+        `${image}:previous`,
+      );
+  const file = join(nodes.folder, 'previous.yaml');
+  await writeFile(
+    file,
+    text.replaceAll(/[\w.]+(\/mysql-[a-z]+):[\w.]+/g, 'registry.invalid$1:previous'),
+  );
+  await installOperator(nodes, file);
 }

@@ -4,9 +4,10 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { cpuThrottling } from '../../nodes/control-groups.ts';
+import { IMAGES } from '../../nodes/operator.ts';
 import { processesOf } from '../pod-processes.ts';
 import type { Scenario } from '../scenario.ts';
-import { IMAGES, VERSION } from './operator.ts';
+import { VERSION } from './operator.ts';
 
 const SECONDS = 60;
 /** Its name sorts after `mysql`, because `MemberPod.containerId` is that of the first container. */

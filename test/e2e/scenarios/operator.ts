@@ -1,13 +1,12 @@
 /** What an upgrade of the operator, and other clusters beside this one, do to it: nothing. */
 import manifest from '../../../package.json' with { type: 'json' };
 import { untilTrue } from '../../nodes/cluster.ts';
-import { installOperator, OPERATOR_NAMESPACE, ok } from '../../nodes/operator.ts';
+import { IMAGES, installOperator, OPERATOR_NAMESPACE, ok } from '../../nodes/operator.ts';
 import { DeployedCluster, type MemberPod } from '../deployed-cluster.ts';
 import { processesOf } from '../pod-processes.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 
 export const VERSION = manifest.version;
-export const IMAGES = ['registry.invalid/mysql-operator', 'registry.invalid/mysql-agent'];
 const ROLLED_OUT_S = 120;
 const READY_S = 120;
 const GONE_WITHIN_MS = 90_000;

@@ -4,9 +4,10 @@ import { X509Certificate } from 'node:crypto';
 import { MEMBER_PORTS } from '@radondb/api';
 import { MysqlConnection } from '@radondb/mysql/checker';
 import { untilTrue } from '../../nodes/cluster.ts';
+import { IMAGES } from '../../nodes/operator.ts';
 import type { DeployedCluster } from '../deployed-cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';
-import { IMAGES, VERSION } from './operator.ts';
+import { VERSION } from './operator.ts';
 
 /** From the range that OpenShift gives a namespace. */
 const UID = 1_000_680_000;

@@ -20,6 +20,7 @@ import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
 import { computeClusterStatus } from './cluster-status.ts';
 import { planHeld } from './copy/held.ts';
 import { planCopy } from './copy/plan.ts';
+import { restoringPods } from './copy/restoring-pods.ts';
 import { planCredentials } from './credentials.ts';
 import { afterDdl, type DdlWait, ddlCondition, ddlOfVoters } from './ddl-wait.ts';
 import { hidesLag, withinBudget } from './disruption-budget.ts';
@@ -377,6 +378,7 @@ function rolloutActions(observation: Observation, step: RolloutStep): readonly A
       return (step.flushing ?? []).map((member) => ({ do: 'flush', member }));
     case 'delete': {
       const { name, restart } = step.pod;
+      if (restoringPods(observation).includes(name)) return [];
       const reason = EVENT_REASONS.memberRestarting;
       const note = `Restarting ${name} ${restart?.cause}`;
       return [
