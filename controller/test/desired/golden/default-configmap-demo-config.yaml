@@ -4,12 +4,13 @@ metadata:
   name: demo-config
   namespace: shop
   labels:
+    velero.io/exclude-from-backup: "true"
     app.kubernetes.io/name: mysql
     app.kubernetes.io/instance: demo
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 7a79978b2d75fefa
+    radondb.com/applied: edff17ffec19c975
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster

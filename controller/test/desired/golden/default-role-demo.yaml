@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: f791a08c8fae16f5
+    radondb.com/applied: f939dc571254ef1f
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -29,3 +29,11 @@ rules:
       - demo-2
     verbs:
       - patch
+  - apiGroups:
+      - ""
+    resources:
+      - namespaces
+    resourceNames:
+      - shop
+    verbs:
+      - get

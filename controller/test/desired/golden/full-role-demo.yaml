@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: e22f00c2d7066040
+    radondb.com/applied: cd5693ff610c1256
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -31,3 +31,11 @@ rules:
       - demo-reader-1
     verbs:
       - patch
+  - apiGroups:
+      - ""
+    resources:
+      - namespaces
+    resourceNames:
+      - shop
+    verbs:
+      - get
