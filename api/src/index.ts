@@ -56,6 +56,7 @@ export * from './defaults/versions.ts';
 export * from './drill.ts';
 export { parseDurationMs } from './duration.ts';
 export * from './gtid.ts';
+export * from './histories.ts';
 export * from './host-pattern.ts';
 export * from './images.ts';
 export * from './ip.ts';

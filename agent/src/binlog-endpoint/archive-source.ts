@@ -6,7 +6,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { storeMounts } from '@radondb/api/backup';
 import { type GtidSet, intersectGtids, isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
-import { type Chain, followArchive, readArchiveAfter, type Span } from '@radondb/backup/archiver';
+import {
+  type Chain,
+  followArchive,
+  readArchiveAfter,
+  requireOneHistory,
+  type Span,
+} from '@radondb/backup/archiver';
 import { writeRelayFile } from '@radondb/backup/restore';
 import { openStore, type Store } from '@radondb/backup/store';
 import { ByteInput, EVENT_TYPE } from '@radondb/mysql/binlog';
@@ -65,6 +71,7 @@ export class ArchiveSource {
     const store = await openStore(this.#location.store, storeMounts(process.env));
     const { timeline } = this.#location;
     const archive = await readArchiveAfter(store, timeline, has, { signal: this.#signal });
+    requireOneHistory(archive);
     return { ...followArchive(has, archive), store };
   }
 

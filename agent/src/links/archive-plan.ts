@@ -1,7 +1,12 @@
 /** Which part of the active site's archive a standby may apply. Pure. */
 import { containsGtids, type GtidSet, gtidsOfUuid, parseGtidSet, unionGtids } from '@radondb/api';
 import type { SiteWriter } from '@radondb/api/agent-protocol';
-import { type Archive, followArchive, type Span } from '@radondb/backup/archiver';
+import {
+  type Archive,
+  followArchive,
+  requireOneHistory,
+  type Span,
+} from '@radondb/backup/archiver';
 
 export interface CatchUp {
   /** In the order of replay. */
@@ -14,6 +19,12 @@ export interface CatchUp {
 
 /** D3: nothing of a writer is applied before the standby's cluster log names that writer. */
 export function planCatchUp(archive: Archive, executed: GtidSet, writer: SiteWriter): CatchUp {
+  const stored = [...archive.spans, archive.marker].flatMap((it) => it?.writer ?? []);
+  // The base of a site's writer also has its barrier, which the base in the archive lacks.
+  const same = stored.find(({ epoch, uuid }) => epoch === writer.epoch && uuid === writer.uuid);
+  // In a later term, the rules of the sites decide what has diverged.
+  const isCurrent = stored.every(({ term }) => term <= writer.term);
+  requireOneHistory(archive, isCurrent ? { writer: same ?? writer, gtids: executed } : undefined);
   const known = unionGtids(executed, parseGtidSet(writer.base));
   const spans = archive.spans.filter(
     ({ gtids, writer: { uuid, epoch } }) =>

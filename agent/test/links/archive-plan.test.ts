@@ -32,8 +32,14 @@ test('nothing is applied beyond a gap, and the gap is named', () => {
 });
 
 test("a no-op under a replica's GTID is applied with the segment of the known writer", () => {
-  const archive = { spans: [span(first, `${A}:1-3`, `${A}:4-9,${B}:1`)], marker: null };
+  const known = { ...first, base: `${A}:1-3` };
+  const archive = { spans: [span(known, `${A}:1-3`, `${A}:4-9,${B}:1`)], marker: null };
   const executed = parseGtidSet(`${A}:1-3`);
-  assert.deepEqual(planCatchUp(archive, executed, first).spans, archive.spans);
+  assert.deepEqual(planCatchUp(archive, executed, known).spans, archive.spans);
   assert.deepEqual(planCatchUp(archive, executed, { ...first, epoch: 0 }).spans, []);
+});
+
+test('nothing is applied from an archive that the known writer does not continue (B3)', () => {
+  const wentBack = { ...first, epoch: 2, base: `${A}:1-3` };
+  assert.throws(() => plan(`${A}:1-3`, wentBack), { code: 'HistoryForked' });
 });

@@ -22,6 +22,15 @@ export interface StoreCheck {
 const windowSchema = Type.Object({ fromMs: amount, toMs: amount });
 export type ArchiveWindow = Infer<typeof windowSchema>;
 
+/** Transactions of a replaced timeline that the cluster lacks, and the command that restores them. */
+const laterWritesSchema = Type.Object({
+  timeline: text,
+  transactions: amount,
+  untilMs: amount,
+  command: text,
+});
+export type LaterWrites = Infer<typeof laterWritesSchema>;
+
 /** What the primary reports about the binlog archive. GTID sets are texts. */
 export const archiveReportSchema = Type.Object({
   /** What the store has in segments, or in backups instead. Members may purge it (B5). */
@@ -46,6 +55,7 @@ export const archiveReportSchema = Type.Object({
       archiveAtMs: Type.Optional(amount),
     }),
   ),
+  laterWrites: Type.Optional(Type.Array(laterWritesSchema)),
   refusesDeletes: Type.Optional(flag),
   /** The bucket is versioned, so a delete frees no space. */
   keepsVersions: Type.Optional(flag),

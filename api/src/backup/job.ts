@@ -42,6 +42,8 @@ const upkeepSchema = Type.Object({
   policy: Type.Optional(policySchema),
   /** It is recorded in the store. */
   spec: Type.Optional(Type.Unsafe<MysqlCluster['spec']>({ type: 'object' })),
+  /** See `BackupConfig`. It is recorded in the store too. */
+  replaces: Type.Optional(text),
   /** age public keys. Absent or empty: nothing is encrypted. */
   recipients: Type.Optional(Type.Array(text)),
 });
@@ -155,6 +157,8 @@ export const JOB_FAILURE_REASONS = Object.freeze({
   UnsupportedTables: true,
   AgentTooOld: true,
   TimelineEnded: true,
+  ForeignHistory: true,
+  HistoryForked: true,
   ClusterUnavailable: false,
   CloneFailed: false,
   SnapshotFailed: true,

@@ -49,6 +49,8 @@ const draftSchema = Type.Object({
   consistentAt: time,
   /** `gtid_executed` of the data. */
   gtids: text,
+  /** Before the clone, the Job has compared the timeline with the cluster (B3). */
+  historyChecked: Type.Optional(flag),
   mysql: Type.Object({
     /** Such as `9.7.4`. */
     version: text,

@@ -1,16 +1,19 @@
 /** What the status says about the binlog archive and the periods that can be restored. */
 import { ARCHIVE_INCOMPLETE, type ArchiveReport } from '../agent-protocol/archive.ts';
 import type { MemberReport } from '../agent-protocol/member-report.ts';
+import { describeForeignHistory, FOREIGN_HISTORY } from '../histories.ts';
 import type { MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { applierErrorOf, type ConditionDraft } from './view.ts';
 
 export const ARCHIVING = 'Archiving';
+const LATER_WRITES = 'LaterWritesStored';
 /** The status has a size limit, and each gap begins another period. */
 const MOST_WINDOWS = 20;
 
 export interface ArchiveStatusInput {
   /** Whether the spec asks for an archive, and this site is the one that writes it. */
   readonly isEnabled: boolean;
+  readonly cluster: { readonly namespace: string; readonly name: string };
   /** The member that accepts writes. */
   readonly primary: string | undefined;
   readonly reports: ReadonlyMap<string, MemberReport | null>;
@@ -31,7 +34,11 @@ export function archiveStatus(input: ArchiveStatusInput): ArchiveStatus {
   if (!input.isEnabled) return { conditions: [], fields: {} };
   const report = reports.get(primary ?? '')?.archive;
   const conditions = [
-    { type: ARCHIVING, ...(incompleteStop(input) ?? conditionOf(primary, report)) },
+    {
+      type: ARCHIVING,
+      ...(incompleteStop(input) ?? foreignHistory(input) ?? conditionOf(primary, report)),
+    },
+    ...laterWrites(input, report),
   ];
   // Keep the previous values until a primary has read the store.
   if (report?.windows === undefined) {
@@ -71,6 +78,29 @@ function storeField(
       ...(archiveCheckedAt && { archiveCheckedAt }),
     },
   };
+}
+
+/** The message is written here, because earlier agents do not know the command. */
+function foreignHistory(input: ArchiveStatusInput): Omit<ConditionDraft, 'type'> | null {
+  const report = input.reports.get(input.primary ?? '');
+  if (report?.archive?.problem?.reason !== FOREIGN_HISTORY) return null;
+  const message = `${describeForeignHistory({ ...input.cluster, clusterId: report.clusterId })}.`;
+  return { status: 'False', reason: FOREIGN_HISTORY, message };
+}
+
+function laterWrites(
+  input: ArchiveStatusInput,
+  report: ArchiveReport | undefined,
+): readonly ConditionDraft[] {
+  const sentences = report?.laterWrites?.map(
+    ({ timeline, transactions, untilMs, command }) =>
+      `The replaced timeline ${timeline} has ${transactions} transaction(s) up to ${input.timeOf(untilMs)} that this cluster lacks. To restore them into another cluster, run "${command}".`,
+  );
+  const known = input.previous?.conditions?.find(({ type }) => type === LATER_WRITES);
+  const message = report?.windows === undefined ? known?.message : sentences?.join(' ');
+  return message
+    ? [{ type: LATER_WRITES, status: 'True', reason: 'TimelineReplaced', message }]
+    : [];
 }
 
 /** The warning of a primary that has stopped stays until another one archives. */

@@ -211,6 +211,7 @@ export class Archiver {
         hasBackup: backups.length > 0,
         isUpgraded: this.#upkeep.isOfEarlierSeries(backups.at(-1)),
         windows: open.map(({ fromMs, toMs }) => ({ fromMs, toMs })),
+        laterWrites: this.#upkeep.laterWrites,
         check: this.#upkeep.check,
         failedReplay: windows.at(-1)?.stop?.gtid,
       },

@@ -24,6 +24,7 @@ import {
 } from './format.ts';
 import { type CountRange, inBatches, segmentsIn } from './listing.ts';
 import { readMarker } from './markers.ts';
+import { resumedSegments } from './resumed.ts';
 
 const CONCURRENT_READS = 16;
 /** A merge or a retention run can delete a segment between the listing and the read. */
@@ -50,6 +51,7 @@ interface Run {
   last: SegmentRef;
   readonly segments: SegmentRef[];
   readonly keys: string[];
+  readonly resumedAtMs?: number;
 }
 
 /**
@@ -233,8 +235,20 @@ export async function markDamaged(store: Store, key: string, call: StoreCall): P
   return upTo;
 }
 
-/** Groups the segments of each source that adjoin or overlap. */
+/** A run never joins the segments of two histories. */
 function runsOf(segments: readonly SegmentRef[]): readonly Run[] {
+  const resumed = resumedSegments(segments);
+  const later = new Set(resumed.flat());
+  return [
+    ...adjoining(segments.filter((it) => !later.has(it))),
+    ...resumed.flatMap((it) =>
+      runsOf(it).map((run) => ({ resumedAtMs: it[0]?.lastCommitMs ?? 0, ...run })),
+    ),
+  ];
+}
+
+/** Groups the segments of each source that adjoin or overlap. */
+function adjoining(segments: readonly SegmentRef[]): readonly Run[] {
   const runs: Run[] = [];
   const latest = new Map<string, Run>();
   for (const segment of segments.toSorted((a, b) => a.from - b.from || b.to - a.to)) {
@@ -256,8 +270,12 @@ function spanOf(run: Run, headers: ReadonlyMap<string, SegmentHeader>): readonly
   const [first, last] = [headers.get(run.first.key), headers.get(run.last.key)];
   if (first === undefined || last === undefined) return [];
   const gtids = subtractGtids(unionGtids(last.before, last.gtids), first.before);
-  const { writer, lastCommitMs } = last;
-  const { segments, keys } = run;
+  const { lastCommitMs } = last;
+  const { segments, keys, resumedAtMs } = run;
+  const writer =
+    resumedAtMs === undefined
+      ? last.writer
+      : { ...last.writer, base: String(first.before), resumedAtMs };
   return [{ writer, before: first.before, gtids, lastCommitMs, segments, keys }];
 }
 

@@ -61,6 +61,11 @@ export function nameOf({ term, epoch, uuid }: ArchiveWriter): string {
   return `${term} ${epoch} ${uuid}`;
 }
 
+/** Unlike `nameOf`, it differs between the primaries that two histories elected in one epoch. */
+export function writerId(writer: ArchiveWriter): string {
+  return `${nameOf(writer)} ${writer.resumedAtMs} ${writer.base}`;
+}
+
 /** @param read what `readSpans` has made of the segments */
 export function chapterOf(
   timeline: string,
@@ -153,7 +158,7 @@ function condensed(spans: readonly SummarizedSpan[]): readonly SummarizedSpan[] 
     const index = result.findLastIndex(
       ({ summary, writer, lastCommitMs, before, gtids }) =>
         summary.upTo === span.summary.after &&
-        nameOf(writer) === nameOf(span.writer) &&
+        writerId(writer) === writerId(span.writer) &&
         lastCommitMs <= span.lastCommitMs &&
         equalGtids(unionGtids(before, gtids), span.before),
     );

@@ -19,6 +19,8 @@ export interface ArchiveWriter {
   readonly uuid: string;
   /** The GTID set that the primary held when it was elected. */
   readonly base: string;
+  /** Set by readers, for a primary that went back in time to `base`. See `resumedSegments`. */
+  readonly resumedAtMs?: number;
 }
 
 /** The first line of a segment. The rest is a binlog file, compressed and possibly encrypted. */

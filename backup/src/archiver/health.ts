@@ -63,6 +63,7 @@ export class ArchiveHealth {
       missing: state.missing,
       lagMs,
       ...(state.survey && { windows: state.survey.windows }),
+      ...(state.survey?.laterWrites && { laterWrites: state.survey.laterWrites }),
       ...(backupNeeded && { backupNeeded }),
       ...(problem && {
         problem: { ...problem, message: problem.message.slice(0, MESSAGE_LENGTH) },
@@ -96,7 +97,7 @@ export class ArchiveHealth {
     { lagMs, gap, nowMs }: { lagMs: number; gap: string | null; nowMs: number },
   ): ArchiveReport['problem'] {
     if (foreign !== '') {
-      const message = `Archiving has stopped, because the store has transactions that this cluster never executed. Another cluster with the same cluster ID writes to it, or this one runs on older copies of its volumes. Use another prefix or path in spec.backup.store. The transactions are ${foreign}`;
+      const message = `Archiving has stopped, because the store has transactions that this cluster never executed. Another cluster with the same cluster ID writes to it, or this one runs on older copies of its volumes. The transactions are ${foreign}`;
       return { reason: 'ForeignHistory', message };
     }
     const isLagging = lagMs > LAGGING_MS + this.#intervalMs;

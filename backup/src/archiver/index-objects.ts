@@ -5,7 +5,7 @@ import { codeOf } from '@radondb/runtime';
 import { digestOf } from '../backups/records.ts';
 import { readObject, type Store, type StoreCall } from '../store/store.ts';
 import type { SpanSummary } from './chain.ts';
-import { type Chapter, nameOf, type SummarizedSpan } from './chapters.ts';
+import { type Chapter, type SummarizedSpan, writerId } from './chapters.ts';
 import type { ArchiveWriter } from './format.ts';
 
 const FORMAT = 1;
@@ -93,10 +93,10 @@ export async function writeIndex(
   const encode = ({ writer, before, gtids, summary }: SummarizedSpan): StoredSpan => {
     const { timeline: _timeline, ...fields } = summary;
     const changes = {
-      ...(nameOf(writer) !== previous.writer && { writer }),
+      ...(writerId(writer) !== previous.writer && { writer }),
       ...(!equalGtids(before, previous.end) && { before: String(before) }),
     };
-    previous = { writer: nameOf(writer), end: unionGtids(before, gtids) };
+    previous = { writer: writerId(writer), end: unionGtids(before, gtids) };
     return { ...changes, gtids: String(gtids), ...fields };
   };
   const chapters = content.chapters.map((it) => ({ ...it, spans: it.spans.map(encode) }));

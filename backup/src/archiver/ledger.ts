@@ -1,9 +1,12 @@
 /** What the archiver knows about the store: its last survey, and its own uploads. Pure. */
+
+import type { LaterWrites } from '@radondb/api/agent-protocol';
 import {
   EMPTY_GTIDS,
   type GtidSet,
   gtidsOfUuid,
   intersectGtids,
+  isEmptyGtids,
   parseGtidSet,
   subtractGtids,
   unionGtids,
@@ -16,6 +19,7 @@ import {
   type RecoverableWindow,
   windowsOf,
 } from './chain.ts';
+import { forkedGtids } from './forks.ts';
 import type { ArchiveWriter } from './format.ts';
 
 export interface History {
@@ -28,6 +32,7 @@ export interface History {
   /** What retention has deleted from the archive. */
   readonly pruned?: GtidSet;
   readonly replayFailures?: readonly ReplayFailure[];
+  readonly laterWrites?: readonly LaterWrites[];
 }
 
 export class Ledger {
@@ -81,16 +86,25 @@ export class Ledger {
  * B3: what the store has from another history, such as that of a cluster on copies of the volumes.
  * Whatever earlier primaries settled is in the base of this one. The base is used rather than
  * `gtid_executed`, because a copy can hand out the same GTIDs again for other transactions.
+ * @param backup the content of the newest backup
  */
-export function foreignGtids(archive: Archive, own: ArchiveWriter, settled: GtidSet): GtidSet {
+export function foreignGtids(
+  archive: Archive,
+  own: ArchiveWriter,
+  settled: GtidSet,
+  backup = EMPTY_GTIDS,
+): GtidSet {
   // A no-op that the previous primary archived can be committed again after the election.
   const others = subtractGtids(settled, gtidsOfUuid(settled, own.uuid));
   const base = unionGtids(parseGtidSet(own.base), others);
-  const isOwn = ({ epoch, uuid }: ArchiveWriter): boolean =>
-    epoch === own.epoch && uuid === own.uuid;
+  const isOwn = (it: ArchiveWriter): boolean =>
+    it.epoch === own.epoch && it.uuid === own.uuid && it.base === own.base;
+  // A backup of this epoch can be newer than the watermark.
+  const beyond = subtractGtids(backup, base);
+  const backedUp = isEmptyGtids(gtidsOfUuid(beyond, own.uuid)) ? beyond : EMPTY_GTIDS;
   return [...archive.spans, ...(archive.marker === null ? [] : [archive.marker])].reduce(
     (all, { writer, gtids }) =>
       unionGtids(all, subtractGtids(gtids, isOwn(writer) ? settled : base)),
-    EMPTY_GTIDS,
+    unionGtids(backedUp, forkedGtids(archive)),
   );
 }

@@ -1,6 +1,6 @@
 /** How the timelines of a store descend from each other (B3). Pure. */
 import { isEarlierIncarnation, seriesOf } from '@radondb/api';
-import type { BackupManifest } from '@radondb/api/backup';
+import type { BackupManifest, Timeline } from '@radondb/api/backup';
 import {
   containsGtids,
   countGtids,
@@ -11,12 +11,13 @@ import {
   parseGtidSet,
   unionGtids,
 } from '@radondb/api/gtid';
-import type { Origin } from '../backups/records.ts';
+import type { Origin, Records } from '../backups/records.ts';
 import { type Archive, type BackupPoint, type Span, windowsOf } from './chain.ts';
 import { changed } from './packed-span.ts';
 
 export interface TimelineContent {
   readonly clusterId: string;
+  readonly cluster: Omit<Timeline, 'clusterId'>;
   /** Those that a restore may choose, oldest first. The first ones can be of an ancestor. */
   readonly backups: readonly BackupManifest[];
   /** These are complete, but have failed a verification or a restore. */
@@ -25,6 +26,7 @@ export interface TimelineContent {
   readonly damaged: readonly string[];
   readonly archive: Archive;
   readonly origin?: Origin | undefined;
+  readonly replacement?: Records['replacement'] | undefined;
   /** See `Records`. */
   readonly pruned?: GtidSet;
 }
@@ -124,8 +126,8 @@ export function beganBefore(a: TimelineContent, b: TimelineContent): boolean {
 
 /** Whether one cluster had both timelines, through recoveries and restores in place. */
 export function isSameCluster(
-  { clusterId: a }: TimelineContent,
-  { clusterId: b }: TimelineContent,
+  { clusterId: a }: Pick<Timeline, 'clusterId'>,
+  { clusterId: b }: Pick<Timeline, 'clusterId'>,
 ): boolean {
   return a === b || isEarlierIncarnation(a, b) || isEarlierIncarnation(b, a);
 }
@@ -147,7 +149,10 @@ export function periodOf(timeline: TimelineContent): { fromMs: number; untilMs: 
         lastCommitMs,
       ]),
     ...(marker === null ? [] : [marker.atMs]),
-  ].toSorted((a, b) => a - b);
+  ]
+    // The archive of a replacement begins with old transactions from the copied binlog.
+    .map((ms) => Math.max(ms, timeline.replacement?.atMs ?? 0))
+    .toSorted((a, b) => a - b);
   const [fromMs, untilMs] = [times[0], times.at(-1)];
   return fromMs === undefined || untilMs === undefined ? null : { fromMs, untilMs };
 }

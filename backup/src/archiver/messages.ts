@@ -1,7 +1,7 @@
 /** What the agent and its archiver process tell each other. GTID sets travel as texts. */
 
 import type { BackupConfig } from '@radondb/api';
-import type { ArchiveWindow, StoreCheck } from '@radondb/api/agent-protocol';
+import type { ArchiveWindow, LaterWrites, StoreCheck } from '@radondb/api/agent-protocol';
 import type { ArchiveWriter } from './format.ts';
 
 export interface ArchiverInput {
@@ -50,6 +50,7 @@ export interface ArchiverState {
     /** The newest backup is of an earlier MySQL series. */
     readonly isUpgraded?: boolean;
     readonly windows: readonly ArchiveWindow[];
+    readonly laterWrites?: readonly LaterWrites[] | undefined;
     readonly check?: StoreCheck | undefined;
     /** The GTID of a transaction after the newest backup that cannot be replayed. */
     readonly failedReplay?: string | undefined;

@@ -1,5 +1,11 @@
 /** The state that the archiver's tail loop and upkeep loop share. Any `await` can change it. */
-import { EMPTY_GTIDS, type GtidSet, isEmptyGtids } from '@radondb/api/gtid';
+import {
+  EMPTY_GTIDS,
+  type GtidSet,
+  gtidsOfUuid,
+  isEmptyGtids,
+  subtractGtids,
+} from '@radondb/api/gtid';
 import type { Archive } from './chain.ts';
 import type { ArchiveWriter } from './format.ts';
 import { foreignGtids, Ledger } from './ledger.ts';
@@ -33,8 +39,10 @@ export class Progress {
     return this.ledger.missing(this.tail?.passed ?? EMPTY_GTIDS);
   }
 
-  checkHistory(archive: Archive, writer: ArchiveWriter): void {
-    this.foreign = foreignGtids(archive, writer, this.watermark.gtids);
+  checkHistory(archive: Archive, writer: ArchiveWriter, backup?: GtidSet): void {
+    // They stay foreign when this primary gives the same GTIDs to transactions of its own.
+    const settled = subtractGtids(this.watermark.gtids, gtidsOfUuid(this.foreign, writer.uuid));
+    this.foreign = foreignGtids(archive, writer, settled, backup);
   }
 
   recordUpload({ key, header, storedBytes }: Uploaded): void {

@@ -14,7 +14,8 @@ import type { Store, StoreCall } from '../store/store.ts';
 import { ArchiveIndex, type IndexLimits } from './archive-index.ts';
 import type { Archive } from './chain.ts';
 import type { Period } from './chapters.ts';
-import { findFork, firstBase, inherit, type TimelineContent } from './lineage.ts';
+import { branchesOf } from './forks.ts';
+import { findFork, firstBase, inherit, isSameCluster, type TimelineContent } from './lineage.ts';
 
 export interface ReaderOptions extends StoreCall {
   /** The cluster whose indexes it may write. */
@@ -55,7 +56,7 @@ export class TimelineReader {
     // In this order, segments that retention deletes meanwhile are not taken for lost.
     const read = archive ?? (await this.index(timeline).read());
     const { backups, unusable } = await listBackups(store, timeline, this.#options);
-    const kinds = ['origin', 'retention', 'checks'] as const;
+    const kinds = ['origin', 'replacement', 'retention', 'checks'] as const;
     const records = await readRecords(store, timeline, kinds, call).catch(unlessDenied);
     const content = {
       clusterId: timeline.clusterId,
@@ -65,6 +66,8 @@ export class TimelineReader {
       ),
       damaged: unusable.map(({ problem }) => problem),
       archive: { ...read, replayFailures: records?.checks?.replayFailures ?? [] },
+      cluster: { namespace: timeline.namespace, name: timeline.name },
+      replacement: records?.replacement,
       origin: records?.origin,
       pruned: parseGtidSet(records?.retention?.pruned ?? ''),
     };
@@ -91,11 +94,15 @@ export class TimelineReader {
     if (!isEmptyGtids(own.pruned ?? EMPTY_GTIDS) || children.includes(folder)) return own;
     const origin = own.origin ?? (await this.#findOrigin(timeline, own));
     if (origin === undefined) return own;
+    // B3: volumes that went back may have other transactions under the parent's GTIDs.
+    if (own.replacement && !isSameCluster(origin.parent, own)) return { ...own, origin };
     const earlier = period && beforeFork(period, origin);
     const parent = await this.joined(origin.parent, earlier, [...children, folder]).catch(
       unlessDenied,
     );
-    return parent === undefined ? { ...own, origin } : inherit({ ...own, origin }, parent);
+    return parent === undefined || branchesOf(parent).length > 0
+      ? { ...own, origin }
+      : inherit({ ...own, origin }, parent);
   }
 
   async #findOrigin(timeline: Timeline, own: TimelineContent): Promise<Origin | undefined> {

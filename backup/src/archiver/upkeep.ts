@@ -27,6 +27,7 @@ export class Upkeep {
   refusesDeletes = false;
   /** What the last survey found in the store. */
   check: StoreCheck | undefined;
+  laterWrites: History['laterWrites'];
   readonly #progress: Readonly<Progress>;
   readonly #parts: UpkeepParts;
   /** When the last marker was written, and the time of the newest backup if the marker covers it. */
@@ -88,9 +89,13 @@ export class Upkeep {
     await this.#progress.ledger.survey(async () => {
       // In this order, segments that retention deletes meanwhile are not taken for lost.
       const archive = await this.#parts.index.read({ audit });
-      this.#progress.checkHistory(archive, writer);
+      // The tail must stop even if the backups cannot be read.
+      if (!this.#progress.isForeign()) this.#progress.checkHistory(archive, writer);
       const atMs = Date.now();
       const { backups, ...history } = await this.#parts.readHistory(archive);
+      const continued = backups.findLast((it) => !hasDiscarded(it.gtids, writer));
+      this.#progress.checkHistory(archive, writer, continued?.gtids);
+      this.laterWrites = history.laterWrites;
       const [oldest, newest, archiveAtMs] = [
         backups[0],
         backups.at(-1),

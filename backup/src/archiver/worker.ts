@@ -7,6 +7,7 @@ import { Archiver, type ArchiverParts } from './archiver.ts';
 import { archiveGtids } from './fill.ts';
 import { historyReader } from './history.ts';
 import type { ArchiverInput, WatermarkMessage } from './messages.ts';
+import { recordReplacement } from './replacement.ts';
 import type { Watermark } from './tail.ts';
 
 export const main: WorkerMain<ArchiverInput> = async (input, context) => {
@@ -35,11 +36,19 @@ export const main: WorkerMain<ArchiverInput> = async (input, context) => {
     });
     return uploads.length;
   }
+  // Readers must find the record before the first segment. The survey reports a failure.
+  if (backup.replaces !== undefined && input.isLast !== true)
+    await recordReplacement(store, timeline, backup.replaces, { signal }).catch(() => {});
   const parts: ArchiverParts = {
     target,
     series: input.series,
     onState: (state) => context.send(state),
-    readHistory: historyReader(store, timeline, { signal }),
+    readHistory: historyReader(
+      store,
+      timeline,
+      { signal },
+      { replaces: backup.replaces, base: writer.base },
+    ),
   };
   const archiver = new Archiver(parts, watermarkOf(start));
   if (input.isLast === true) return await archiver.finish();

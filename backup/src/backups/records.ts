@@ -33,6 +33,8 @@ export interface ReplayFailure {
 
 export interface Records {
   readonly origin: Origin;
+  /** The cluster runs on an older copy of the volumes of timeline `replaces`, since `atMs`. */
+  readonly replacement: { readonly replaces: string; readonly atMs: number };
   readonly retention: {
     /** `seenAtMs` is the last time that the BackupSchedule was known to exist. */
     readonly schedules: readonly (KeepRule & { readonly seenAtMs: number })[];

@@ -15,11 +15,13 @@ import { ArchiveIndex } from '../archiver/archive-index.ts';
 import { forEachConcurrently, markDamaged } from '../archiver/catalog.ts';
 import { type Archive, followArchive } from '../archiver/chain.ts';
 import type { Period } from '../archiver/chapters.ts';
+import { branchesOf } from '../archiver/forks.ts';
 import { ArchiveDamagedError, type SegmentRef } from '../archiver/format.ts';
 import type { TimelineContent } from '../archiver/lineage.ts';
 import { inBatches } from '../archiver/listing.ts';
 import { openSegments } from '../archiver/open-segments.ts';
 import { readRecords, updateChecks } from '../backups/records.ts';
+import { describeFork } from '../restore/branches.ts';
 import { isNotFound } from '../store/store.ts';
 import type { Job } from './job.ts';
 
@@ -87,6 +89,18 @@ function previousOf(
   backup: BackupManifest,
 ): BackupManifest | undefined {
   return backups.findLast(({ consistentAt }) => consistentAt < backup.consistentAt);
+}
+
+/** The newest history that the backup belongs to, and a problem if there are others. Pure. */
+export function historyOf(
+  timeline: TimelineContent,
+  backup: BackupManifest,
+): { readonly content: TimelineContent; readonly forks: readonly string[] } {
+  const backups = [...timeline.backups.filter(({ id }) => id !== backup.id), backup];
+  const branches = branchesOf({ ...timeline, backups });
+  const own = branches.findLast((it) => it.content.backups.includes(backup));
+  const forks = branches.length === 0 ? [] : [describeFork(timeline)];
+  return { content: own?.content ?? timeline, forks };
 }
 
 /** Gaps between the previous backup and this one, and damage after it. Pure. */

@@ -1,4 +1,6 @@
 /** The `retain` task: applies the retention policy, and records it and the spec in the store. */
+
+import { separateCommand } from '@radondb/api';
 import {
   type JobResult,
   type RetentionPolicy,
@@ -9,13 +11,17 @@ import {
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api/gtid';
 import { ArchiveIndex } from '../archiver/archive-index.ts';
 import { deleteSegmentsWithin } from '../archiver/catalog.ts';
-import { beganBefore, isRelated, periodOf } from '../archiver/lineage.ts';
+import { branchesOf } from '../archiver/forks.ts';
+import { beganBefore, isRelated, isSameCluster, periodOf } from '../archiver/lineage.ts';
+import { recordReplacement } from '../archiver/replacement.ts';
 import { TimelineReader } from '../archiver/timeline-reader.ts';
 import { listBackups, listTimelines, type StoredBackup } from '../backups/catalog.ts';
 import { markKeeper } from '../backups/marks.ts';
 import { readRecords, writeRecord } from '../backups/records.ts';
 import { keeperFinder, planRetention } from '../backups/retention-plan.ts';
 import { hasSnapshots } from '../backups/snapshots.ts';
+import { BackupError } from '../errors.ts';
+import { describeFork } from '../restore/branches.ts';
 import { checkSuccessors } from './check-successors.ts';
 import { removeBackup, removeTimeline } from './delete-backup.ts';
 import { failureOf } from './failure.ts';
@@ -37,6 +43,7 @@ interface Run {
   readonly deleted: Set<string>;
   readonly attempt: Attempt;
   readonly maxReadBytes: number;
+  readonly replaces: string | undefined;
 }
 
 /**
@@ -45,7 +52,7 @@ interface Run {
  */
 export async function retain(job: Job, upkeep: Order, before?: Retained): Promise<Retained> {
   const { store, timeline, signal } = job;
-  const { policy, spec, recipients = [], maxReadBytes = Infinity } = upkeep;
+  const { policy, spec, replaces, recipients = [], maxReadBytes = Infinity } = upkeep;
   job.report({ phase: 'Deleting', message: 'Applying the retention policy' });
   const deleted = new Set(before?.deleted);
   const errors: unknown[] = [];
@@ -56,7 +63,9 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
     });
   };
   if (policy !== undefined)
-    await attempt(() => apply(job, policy, { deleted, attempt, maxReadBytes }));
+    await attempt(() => apply(job, policy, { deleted, attempt, maxReadBytes, replaces }));
+  if (replaces !== undefined)
+    await attempt(() => recordReplacement(store, timeline, replaces, { signal }));
   await attempt(() => updateIndexes(job));
   if (spec !== undefined)
     await attempt(() =>
@@ -71,20 +80,25 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
 async function apply(
   job: Job,
   policy: RetentionPolicy,
-  { deleted, attempt, maxReadBytes }: Run,
+  { deleted, attempt, maxReadBytes, replaces }: Run,
 ): Promise<void> {
   const { store, timeline, signal } = job;
   const records = await readRecords(store, timeline, ['retention', 'origin'], { signal });
   // The result of a killed Job is lost, and the controller still has the objects of its deletions.
   const named = Object.values(policy.keepers).flat();
   for (const id of records.retention?.deleted ?? []) if (named.includes(id)) deleted.add(id);
+  const content = await new TimelineReader(store, { signal }).own(timeline);
+  if (branchesOf(content).length > 0) {
+    const advice = `Nothing is deleted from it. To continue in a new timeline, run "${separateCommand(timeline, 'new-timeline')}"`;
+    throw new BackupError('HistoryForked', `${describeFork(content)}. ${advice}`);
+  }
   // The window must not move past the checked backup while the check runs.
   const nowMs = Date.now();
   const read = async (earlier: readonly StoredBackup[] = []) => {
     const catalog = await listBackups(store, timeline, { signal });
     return planRetention({ catalog, records, earlier, policy, nowMs });
   };
-  const ended = (await read()).coversWindow ? await endedTimelines(job, policy) : [];
+  const ended = (await read()).coversWindow ? await endedTimelines(job, policy, replaces) : [];
   const earlier: StoredBackup[] = [];
   for (const it of ended) earlier.push(...(await listBackups(store, it, { signal })).backups);
   const plan = await read(earlier.toSorted((a, b) => a.manifest.id.localeCompare(b.manifest.id)));
@@ -157,16 +171,21 @@ async function markKeepers(
 async function endedTimelines(
   { store, timeline, signal }: Job,
   { windowMs = 0 }: RetentionPolicy,
+  replaces: string | undefined,
 ): Promise<readonly Timeline[]> {
   const all = await listTimelines(store, timeline, { signal });
   const reader = new TimelineReader(store, { signal, saves: timeline });
   const ended: Timeline[] = [];
+  let hasReplacement = replaces !== undefined;
   for (const it of all.filter(({ clusterId }) => clusterId !== timeline.clusterId)) {
     const [own, other] = [await reader.own(timeline), await reader.own(it)];
     const hasEnded = (periodOf(other)?.untilMs ?? Infinity) < Date.now() - windowMs;
+    hasReplacement ||= (own.replacement ?? other.replacement) !== undefined;
+    if (branchesOf(other).length > 0) continue;
     if (hasEnded && isRelated(other, own) && beganBefore(other, own)) ended.push(it);
   }
-  return ended;
+  // A replaced timeline has acknowledged writes that no other one has.
+  return ended.filter((it) => !hasReplacement || isSameCluster(it, timeline));
 }
 
 /** Deletes its archive, and everything else once its last backup has expired. */

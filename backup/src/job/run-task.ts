@@ -10,6 +10,7 @@ import {
 } from '@radondb/api/backup';
 import { killServersOf, type Workplace } from '@radondb/mysql/server';
 import { codeOf, type EventLog } from '@radondb/runtime';
+import { requireOwnHistory } from './check-history.ts';
 import { deleteBackup } from './delete-backup.ts';
 import type { BackupSource, Job } from './job.ts';
 import { KEPT_NAMES } from './kept-copy.ts';
@@ -56,6 +57,7 @@ export async function runTask(
     if (!kept.includes(name)) await rm(join(place.directory, name), { recursive: true });
   if (task.kind === 'snapshot') {
     const source = await pod.openSource(job.timeline.clusterId, log);
+    await requireOwnHistory(job, source);
     const data = await pod.openSnapshot();
     result.backup = summaryOf(await recordSnapshot(job, task, { place, source, data }));
     return;
@@ -71,9 +73,10 @@ export async function runTask(
     result.verification = await verify(task.id);
     return;
   }
+  const source = await pod.openSource(job.timeline.clusterId, log);
+  await requireOwnHistory(job, source, task.spec);
   // Expired backups go first, because the store may have no room for the new one.
   result.retention = await retain(job, { ...task, maxReadBytes: READ_BEFORE_BACKUP_BYTES });
-  const source = await pod.openSource(job.timeline.clusterId, log);
   const manifest = await takeBackup(job, task, { place, source }).catch(async (error: unknown) => {
     if (codeOf(error) === 'STORE_FULL')
       result.retention = await retain(job, task, result.retention);

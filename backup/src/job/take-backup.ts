@@ -32,6 +32,7 @@ interface Parts {
   readonly source: BackupSource;
 }
 
+/** Call `requireOwnHistory` first. */
 export async function takeBackup(
   job: Job,
   task: BackupTask,
@@ -130,6 +131,7 @@ async function takeCopy(
     startedAt,
     consistentAt,
     gtids,
+    historyChecked: true,
     mysql: { version, settings },
   };
 }

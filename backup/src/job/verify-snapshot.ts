@@ -9,6 +9,7 @@ import { readIdentities } from '../backups/encryption.ts';
 import { readSnapshot } from '../backups/snapshots.ts';
 import { BackupError } from '../errors.ts';
 import { type RestoreOptions, withRestoredData } from '../restore/restore-data.ts';
+import { historyOf } from './check-archive.ts';
 import { checkTables } from './check-tables.ts';
 import type { Job } from './job.ts';
 import { type SnapshotData, unpackSnapshot } from './snapshot.ts';
@@ -33,10 +34,9 @@ export async function verifySnapshot(
   if (data === null)
     throw new Error('The volume of the Job does not have the data of the snapshot');
   const after = parseGtidSet(backup.gtids);
-  const { archive, pruned = EMPTY_GTIDS } = await new TimelineReader(store, { signal }).within(
-    timeline,
-    { after },
-  );
+  const read = await new TimelineReader(store, { signal }).within(timeline, { after });
+  const { content, forks } = historyOf(read, backup);
+  const { archive, pruned = EMPTY_GTIDS } = content;
   const { spans, missing } = followArchive(after, archive);
   const plan = { backup, spans, point: { kind: 'archive-end' } } as const;
   try {
@@ -48,6 +48,7 @@ export async function verifySnapshot(
     const tables = await withRestoredData(store, plan, options, ({ session }) =>
       checkTables(session, report),
     );
+    if (forks.length > 0) return verdict('ArchiveDamaged', `The snapshot is intact. ${forks[0]}`);
     if (!containsGtids(pruned, missing))
       return verdict('ArchiveDamaged', `The snapshot is intact, but the archive lacks ${missing}`);
     const done = `Recovered the snapshot, replayed the archive and checked ${tables} tables`;

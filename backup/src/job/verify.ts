@@ -22,7 +22,7 @@ import { type Records, updateChecks } from '../backups/records.ts';
 import { checkDigests } from '../backups/unpack-backup.ts';
 import { recordFailure } from '../restore/failures.ts';
 import { withRestoredData } from '../restore/restore-data.ts';
-import { checkSegments, gapsAround, periodAround } from './check-archive.ts';
+import { checkSegments, gapsAround, historyOf, periodAround } from './check-archive.ts';
 import { checkTables } from './check-tables.ts';
 import { mayContinue, shortened } from './failure.ts';
 import type { Job } from './job.ts';
@@ -91,7 +91,8 @@ async function check(
   }
   const reader = new TimelineReader(store, { signal, saves: timeline });
   const { segments, problems } = await checkSegments(job, identities, reader.index(timeline));
-  const content = await reader.within(timeline, periodAround(await reader.own(timeline), manifest));
+  const period = periodAround(await reader.own(timeline), manifest);
+  const { content, forks } = historyOf(await reader.within(timeline, period), manifest);
   const { gtids, tables } = await restoreAndCheck(job, { manifest, content }, place, identities);
   const folder = backupFolder(timeline, manifest.id);
   // B2: the record of the first verification is not replaced.
@@ -106,7 +107,7 @@ async function check(
   });
   if (content.archive.replayFailures?.length)
     await updateChecks(store, timeline, unrefuted, { signal });
-  const found = [...problems, ...gapsAround(content, manifest)];
+  const found = [...forks, ...problems, ...gapsAround(content, manifest)];
   const done = `Restored the backup, replayed the archive and checked ${tables} tables and ${segments} segments`;
   if (found.length === 0) return verdict('Verified', done);
   const more = found.length > 1 ? ` (and ${found.length - 1} more problems)` : '';

@@ -2,6 +2,7 @@
 import { keeperOf, type Timeline } from '@radondb/api/backup';
 import { EMPTY_GTIDS } from '@radondb/api/gtid';
 import { windowsOf } from '../archiver/chain.ts';
+import { branchesOf } from '../archiver/forks.ts';
 import { beganBefore, forkPoints, periodOf, pointOf } from '../archiver/lineage.ts';
 import { TimelineReader } from '../archiver/timeline-reader.ts';
 import { listBackups, listTimelines, type StoredBackup } from '../backups/catalog.ts';
@@ -61,8 +62,11 @@ export async function describeTimelines(
     .toSorted((a, b) => (beganBefore(a, b) ? -1 : 1))
     .map(({ catalog, ...content }) => {
       const { clusterId, origin, archive } = content;
-      const own = content.backups.filter(({ timeline }) => timeline.clusterId === clusterId);
-      const windows = windowsOf([...forkPoints(content), ...own.map(pointOf)], archive);
+      const branches = branchesOf(content).map((it) => it.content);
+      const windows = (branches.length === 0 ? [content] : branches).flatMap((it) => {
+        const own = it.backups.filter(({ timeline }) => timeline.clusterId === clusterId);
+        return windowsOf([...forkPoints(it), ...own.map(pointOf)], it.archive);
+      });
       const stored = archive.spans
         .filter(({ isInherited }) => !isInherited)
         .flatMap<{ readonly bytes: number }>((it) => it.summary ?? it.segments);

@@ -9,6 +9,7 @@ export const RESTORE_FAILURE_REASONS = Object.freeze({
   ArchiveDamaged: false,
   TargetUnreachable: true,
   TimelineAmbiguous: false,
+  HistoryForked: false,
   LaterTimelineExists: false,
   IncompatibleServer: false,
   SnapshotUnavailable: false,

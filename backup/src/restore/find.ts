@@ -102,11 +102,14 @@ async function readSummarized(
   { timeline, after, upTo }: SpanSummary,
   { signal }: OpenOptions,
 ): Promise<{ spans: readonly Span[]; problems: readonly string[] }> {
-  const segments = await listSegments(store, timeline, { signal, after, upTo });
+  const listed = await listSegments(store, timeline, { signal, after, upTo });
+  // The range can also have segments of another history, even under the same epoch and UUID.
+  const { epoch, uuid, base, resumedAtMs } = writer;
+  const segments = listed.filter((it) => it.lastCommitMs >= (resumedAtMs ?? 0));
   const read = await readSpans(store, segments, { signal, onDeleted: () => {} });
-  const own = read.spans.filter(
-    (it) => it.writer.epoch === writer.epoch && it.writer.uuid === writer.uuid,
-  );
+  const own = read.spans
+    .filter(({ writer: it }) => it.epoch === epoch && it.uuid === uuid && !it.resumedAtMs)
+    .filter((it) => resumedAtMs !== undefined || it.writer.base === base);
   const spans = isInherited
     ? own.flatMap((it) => cutAt(gtids, it)).map((it) => withInheritedTime(it, lastCommitMs))
     : own;

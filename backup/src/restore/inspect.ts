@@ -8,10 +8,13 @@ import type {
   PlanRestoreRequest,
   RestoreSource,
 } from '@radondb/api/agent-protocol';
+import { isEmptyGtids } from '@radondb/api/gtid';
 import { codeOf, messageOf } from '@radondb/runtime';
+import { forkedGtids } from '../archiver/forks.ts';
 import { parseIdentities } from '../backups/encryption.ts';
 import { openStore } from '../store/open-store.ts';
 import type { Store } from '../store/store.ts';
+import { chooseBranch } from './branches.ts';
 import { findStatements } from './find.ts';
 import { readPlan, readSpec, readTimeline, readTimelines, summarizePlan } from './source.ts';
 import { newestTimeline } from './timelines.ts';
@@ -67,6 +70,9 @@ export async function inspectStatements(
     query.untilUs === undefined ? { kind: 'archive-end' } : { kind: 'time', unixUs: query.untilUs };
   return await withSource(source, access, async (store, identities) => {
     const timeline = await readTimeline(store, source, point, { signal });
-    return await findStatements(store, timeline, query, { identities, signal });
+    // A search reads no backup, so it needs a choice only if the archive itself has forked.
+    const isForked = !isEmptyGtids(forkedGtids(timeline.archive));
+    const content = isForked ? chooseBranch(timeline, point).content : timeline;
+    return await findStatements(store, content, query, { identities, signal });
   });
 }

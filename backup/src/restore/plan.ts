@@ -12,6 +12,7 @@ import {
 } from '@radondb/api/gtid';
 import { type Chain, followArchive, isContinued, type Span } from '../archiver/chain.ts';
 import { startMsOf, type TimelineContent } from '../archiver/lineage.ts';
+import { chooseBranch } from './branches.ts';
 import { RestoreError } from './errors.ts';
 
 export type { TimelineContent };
@@ -30,7 +31,8 @@ export interface RestorePlan {
 }
 
 /** @throws RestoreError that names the nearest point that can be restored */
-export function planRestore(content: TimelineContent, point: RestorePoint): RestorePlan {
+export function planRestore(timeline: TimelineContent, point: RestorePoint): RestorePlan {
+  const { content, warnings: ofFork } = chooseBranch(timeline, point);
   const backup = chooseBackup(content, point);
   const chain = chainFrom(content, backup);
   const recoverableUntilMs = Math.max(Date.parse(backup.consistentAt), chain.completeUntilMs ?? 0);
@@ -48,6 +50,7 @@ export function planRestore(content: TimelineContent, point: RestorePoint): Rest
     throw new RestoreError('BackupDamaged', `${describeFailed(lost)}. ${advice}`);
   }
   const warnings = [
+    ...ofFork,
     ...skipped.map(describeFailed),
     ...content.damaged,
     ...(point.kind === 'backup-end' ? leftOut(backup, chain, until) : []),

@@ -3,9 +3,10 @@
 import type { MysqlCluster, RestorePoint } from '@radondb/api';
 import type { PlanRestoreAnswer, RestoreSource } from '@radondb/api/agent-protocol';
 import { backupFolder, clusterFolder, isBackupId, type Timeline } from '@radondb/api/backup';
-import { containsGtids, EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
+import { containsGtids, EMPTY_GTIDS, intersectGtids, parseGtidSet } from '@radondb/api/gtid';
 import { codeOf } from '@radondb/runtime';
 import type { Span } from '../archiver/chain.ts';
+import { branchesOf } from '../archiver/forks.ts';
 import { ownBackups, type TimelineContent } from '../archiver/lineage.ts';
 import { type ReaderOptions, TimelineReader } from '../archiver/timeline-reader.ts';
 import { listTimelines } from '../backups/catalog.ts';
@@ -61,6 +62,13 @@ async function planFromSegments(
   point: RestorePoint,
 ): Promise<RestorePlan> {
   if (point.kind === 'backup-end') return planRestore(content, point);
+  // Summaries have too few commit times to choose a branch by, and its keys lie among the others.
+  if (branchesOf(content).length > 0) {
+    const sets = content.backups.map((it) => parseGtidSet(it.gtids));
+    const after = sets.reduce((a, b) => intersectGtids(a, b), sets[0] ?? EMPTY_GTIDS);
+    const { archive } = await reader.joined(timeline, { after });
+    return planRestore({ ...content, archive }, point);
+  }
   const after = parseGtidSet(chooseBackup(content, point).gtids);
   const isEnd = ({ gtids, lastCommitMs }: Span): boolean =>
     point.kind === 'time'
@@ -71,6 +79,9 @@ async function planFromSegments(
     try {
       const plan = planRestore({ ...content, archive }, point);
       if (plan.spans.every(({ summary }) => summary === undefined)) return plan;
+      // The segments can show a fork that an older index does not.
+      if (branchesOf({ ...content, archive }).length > 0)
+        return await planFromSegments(reader, timeline, { ...content, archive }, point);
       margin *= MARGIN_FACTOR;
     } catch (error) {
       if (isCompared || !['ArchiveDamaged', 'BackupDamaged'].includes(codeOf(error))) throw error;

@@ -28,7 +28,11 @@ export function chooseTimeline(
   const chosen = fitting ?? (point.kind === 'time' ? ordered[0] : ordered.at(-1));
   // A GTID identifies its history by itself.
   if (chosen === undefined || 'gtid' in point) return chosen ?? timelines.at(-1);
-  const rival = ordered.find((other) => !isSameCluster(other, chosen) && overlap(other, chosen));
+  // The user has declared which of the two counts, even if the original ran for a while longer.
+  const replaced = { clusterId: chosen.replacement?.replaces ?? chosen.clusterId };
+  const rival = ordered.find(
+    (it) => !isSameCluster(it, chosen) && !isSameCluster(it, replaced) && overlap(it, chosen),
+  );
   if (rival !== undefined) {
     const problem = `Two clusters of this name wrote to the store at the same time, as timelines ${chosen.clusterId} and ${rival.clusterId}`;
     throw new RestoreError(
@@ -40,8 +44,9 @@ export function chooseTimeline(
   const [first] = ordered.toSorted((a, b) => (beganBefore(a, b) ? -1 : 1));
   if (first === undefined || point.kind === 'time' || isRelated(first, chosen)) return chosen;
   // Whoever restored this data into a new cluster has already made the choice.
-  const isRestored = ({ clusterId, origin }: TimelineContent): boolean =>
-    origin !== undefined && !isEarlierIncarnation(origin.parent.clusterId, clusterId);
+  const isRestored = ({ clusterId, origin, replacement }: TimelineContent): boolean =>
+    replacement !== undefined ||
+    (origin !== undefined && !isEarlierIncarnation(origin.parent.clusterId, clusterId));
   if (ordered.some((it) => isRestored(it) && isRelated(it, chosen))) return chosen;
   const problem = `The newest timeline, ${chosen.clusterId}, does not continue the data of the earlier cluster of this name`;
   throw new RestoreError(

@@ -27,6 +27,7 @@ import {
   readPreviousGtids,
 } from '@radondb/mysql/binlog';
 import { followArchive, type Span } from '../archiver/chain.ts';
+import { forkedGtids } from '../archiver/forks.ts';
 import { openSegments } from '../archiver/open-segments.ts';
 import { TimelineReader } from '../archiver/timeline-reader.ts';
 import type { Store } from '../store/store.ts';
@@ -142,6 +143,8 @@ export class History {
     const reader = new TimelineReader(store, { signal });
     const after = startIn((await reader.joined(timeline)).archive.spans, start);
     const { archive } = await reader.joined(timeline, { after });
+    if (!isEmptyGtids(forkedGtids(archive)))
+      throw new UndoRefusal(`${PURGED}, and the archive has more than one history`);
     this.known = startIn(archive.spans, start);
     if (typeof start === 'number' && !isEmptyGtids(this.known)) this.#mustBeginByUs = start;
     const { spans, reached } = followArchive(this.known, archive);
@@ -152,12 +155,14 @@ export class History {
     const needed = spans.filter(({ before }) => !containsGtids(before, purged));
     for (const [index, { segments, gtids }] of needed.entries()) {
       report(`Reading the archive: file ${index + 1} of ${needed.length}`);
+      // B3: what follows in the archive may not be of this server. Its own binlog has the rest.
+      const only = intersectGtids(gtids, purged);
       for await (const { binlog } of openSegments(store, segments, { identities, signal }))
-        await this.#scan(binlog, { only: gtids });
+        await this.#scan(binlog, { only });
     }
   }
 
-  /** `only` is for a parent timeline's segment, which can also have transactions from after the fork. */
+  /** `only` is for a segment, which can also have transactions from after a fork. */
   async #scan(
     binlog: AsyncIterable<Buffer>,
     { only, length }: { readonly only?: GtidSet; readonly length?: number },

@@ -7,7 +7,9 @@ const [A, B, C] = ['a', 'b', 'c'].map((it) => `${it.repeat(8)}-0000-0000-0000-00
 
 /** What B, the primary of epoch 2, finds foreign in a segment of A. */
 function foreign(archived, settled) {
-  const spans = [{ writer: { epoch: 1, uuid: A }, gtids: parseGtidSet(archived) }];
+  const spans = [
+    { writer: { epoch: 1, uuid: A, base: '' }, segments: [], gtids: parseGtidSet(archived) },
+  ];
   const own = { epoch: 2, uuid: B, base: `${A}:1-9` };
   return String(foreignGtids({ spans, marker: null }, own, parseGtidSet(settled)));
 }

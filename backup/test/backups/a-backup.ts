@@ -40,6 +40,7 @@ export function aManifest(last: number, hoursAgo = 0) {
     startedAt: at,
     consistentAt: at,
     gtids: `${UUID}:1-${last}`,
+    historyChecked: true,
     mysql: { version: '9.7.4', settings: {} },
   };
 }

@@ -357,12 +357,17 @@ test('deletions that did not precede a backup follow it if the store is full', a
     list.mockImplementationOnce(() => {
       throw new StoreError(code, 'refused');
     });
-  failOnce('STORE_UNAVAILABLE');
   const result = {};
-  const openSource = async () => {
-    assert.deepEqual(result.retention.deleted, []);
-    failOnce('STORE_FULL');
-  };
+  const openSource = async () => ({
+    async check() {
+      failOnce('STORE_UNAVAILABLE');
+      return { verdict: 'settled' };
+    },
+    async donor() {
+      assert.deepEqual(result.retention.deleted, []);
+      throw new StoreError('STORE_FULL', 'refused');
+    },
+  });
   const pod = { workplace: () => ({ directory }), openSource };
   const task = { kind: 'backup', owner: { uid: 'new' }, policy: BOTH_DAILY };
   await assert.rejects(runTask(job, task, { pod, result }), { code: 'STORE_FULL' });

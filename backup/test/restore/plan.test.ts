@@ -17,6 +17,7 @@ import {
   commitMsOf,
   FOLDER,
   gtids,
+  WRITER,
 } from '../archiver/an-archive.ts';
 
 const timeOf = (number) => new Date(commitMsOf(number)).toISOString();
@@ -102,7 +103,7 @@ describe('the timelines of one name', () => {
     clusterId,
     backups: [aBackup(from, clusterId)],
     damaged: [],
-    archive: { spans: [], marker: { atMs: commitMsOf(until), gtids: gtids('') } },
+    archive: { spans: [], marker: { writer: WRITER, atMs: commitMsOf(until), gtids: gtids('') } },
   });
   const [first, second] = [timeline('a', 1, 10), timeline('a.1', 11, 20)];
   const at = (number) => restorePointOf({ time: timeOf(number) });

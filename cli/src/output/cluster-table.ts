@@ -13,6 +13,7 @@ import { uncleanShutdownOf } from './unclean-shutdown.ts';
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD', 'AGENT'];
 /** Conditions that are worth knowing although the cluster is healthy. */
 const NOTICES = [
+  'LaterWritesStored',
   'StatementEnded',
   'ReplicationBlocked',
   'EvidenceRetention',

@@ -1,7 +1,7 @@
 /** Finds the backups of a cluster, and asks questions about them. */
 
 import type { MemberCallOptions, MemberClient, MemberTarget } from '@radondb/agent-client';
-import { LOCAL_STORE, LOCAL_STORE_CLAIM, type MysqlCluster } from '@radondb/api';
+import { hasForeignHistory, LOCAL_STORE, LOCAL_STORE_CLAIM, type MysqlCluster } from '@radondb/api';
 import type {
   FindAnswer,
   FindRequest,
@@ -90,11 +90,14 @@ export async function planOf(
 ): Promise<PlanRestoreAnswer> {
   const { namespace } = source.access;
   const query = { to, ...(newCluster && { into: { namespace, name: newCluster } }) };
-  return await ask(source, {
+  const plan = await ask(source, {
     agent: (members, target, it, call) =>
       members.planRestore(target, { source: it, ...query }, call),
     local: ({ inspectPlan }, it, access) => inspectPlan({ source: it, ...query }, access),
   });
+  if (!hasForeignHistory(source.cluster?.status)) return plan;
+  const warning = `The store has a history that ${source.resolved.name} does not continue. This restore reads only the store, so it can lack what the cluster has written since the fork.`;
+  return { ...plan, warnings: [warning, ...(plan.warnings ?? [])] };
 }
 
 /** A wrong target is refused before anything is created. The restore itself checks it again. */

@@ -1,6 +1,7 @@
 /** `radondb undo`: the primary's agent does the work, so no row travels to this machine but the samples. */
 import { randomUUID } from 'node:crypto';
 import { MemberError } from '@radondb/agent-client';
+import { hasForeignHistory } from '@radondb/api';
 import { UNDO_NEEDS_ARCHIVE, type UndoRequest, type UndoResult } from '@radondb/api/agent-protocol';
 import { isForbidden } from '@radondb/kube';
 import { SourceError, withSecrets } from '@radondb/kube/clusters';
@@ -78,9 +79,13 @@ async function askPrimary(
   const cluster = await getCluster(access, name);
   const target = await agentOf(access, cluster, primary);
   if (target === null) throw new NotDoneError(`The agent of ${primary} cannot be reached`);
-  const archive = cluster.spec.backup && (await findSource(access, name, options)).resolved;
+  const isForeign = hasForeignHistory(cluster.status);
+  const hasArchive = cluster.spec.backup !== undefined && !isForeign;
+  const archive = hasArchive ? (await findSource(access, name, options)).resolved : undefined;
   // Only a purged transaction needs the Secrets of the archive.
-  let ifPurged = UNDO_NEEDS_ARCHIVE;
+  let ifPurged = isForeign
+    ? 'the primary has purged it, and the archive has another history'
+    : UNDO_NEEDS_ARCHIVE;
   const source =
     archive &&
     (await withSecrets(archive, client, { namespace, signal: call.signal }).catch(

@@ -1,5 +1,10 @@
 /** Resolves the source that a restore names into the settings that an agent needs to read it. */
-import type { MysqlCluster } from '@radondb/api';
+import {
+  hasForeignHistory,
+  type MysqlCluster,
+  restoreCommand,
+  separateCommand,
+} from '@radondb/api';
 import type { RestoreSource } from '@radondb/api/agent-protocol';
 import { CA_FILE, CREDENTIAL_FILES } from '@radondb/api/backup';
 import { type Backup, credentialsSecretOf, type RestoreFrom } from '@radondb/api/v1';
@@ -13,10 +18,15 @@ export type ResolvedSource = Omit<RestoreSource, 'credentials' | 'ca' | 'identit
   readonly identitySecret?: string;
 };
 
-/** An object that the source depends on is missing or not ready. */
+/** An object that the source depends on is missing or not ready, or the source is ambiguous. */
 export class SourceError extends Error {
   override readonly name = 'SourceError';
-  readonly code = 'SourceNotFound';
+  readonly code: 'SourceNotFound' | 'HistoryForked';
+
+  constructor(message: string, code: SourceError['code'] = 'SourceNotFound') {
+    super(message);
+    this.code = code;
+  }
 }
 
 /** Reads an object in the namespace of the restored cluster. No other namespace is ever read. */
@@ -55,7 +65,7 @@ export function resolveSource(
   // An earlier cluster of the same name is restored only by its timeline, backup or store.
   const isLive = from.store === undefined && id === undefined && cluster?.status?.epoch;
   const upToTimeline = isLive ? cluster?.status?.clusterId : undefined;
-  return {
+  return unlessForked(cluster, {
     store,
     namespace,
     name,
@@ -63,7 +73,22 @@ export function resolveSource(
     ...(upToTimeline && { upToTimeline }),
     ...(id && { backup: id }),
     ...(identitySecret && { identitySecret }),
-  };
+  });
+}
+
+/** B3: the store alone may show one history, but it is not that of the cluster that was named. */
+function unlessForked(
+  cluster: MysqlCluster | undefined,
+  source: ResolvedSource,
+): ResolvedSource | SourceError {
+  const { namespace, name, upToTimeline: clusterId } = source;
+  if (clusterId === undefined || source.timeline || !hasForeignHistory(cluster?.status))
+    return source;
+  const timeline = { namespace, name, clusterId };
+  return new SourceError(
+    `The history of ${name} has forked: the store has transactions that the cluster never executed, and lacks its latest ones. To restore the stored history, run "${restoreCommand(timeline)}". To back up the data that the cluster has now, run "${separateCommand(timeline, 'new-timeline')}"`,
+    'HistoryForked',
+  );
 }
 
 /** @throws SourceError if a Secret does not exist */

@@ -25,6 +25,7 @@ import {
 } from '../stored-backups.ts';
 import { CLAIM_REFUSED, usesVolume } from './claim.ts';
 import { withConditions } from './conditions.ts';
+import { whyHistoryUnknown } from './history-gate.ts';
 import { type JobInput, jobNameOf } from './job.ts';
 import type { JobRun } from './job-run.ts';
 import { type BackupEvent, outcomeOf } from './outcome.ts';
@@ -201,6 +202,8 @@ function whyWait(seen: BackupObservation, task: BackupTask): Verdict<string> | n
     const why = whyNoStore(name, cluster) ?? (cluster && whyNotAvailable(cluster, nowMs));
     if (why !== null) return why;
   }
+  const unknown = whyHistoryUnknown(cluster, backup, task);
+  if (unknown !== null) return unknown;
   const isOther = ({ metadata }: StoredBackup): boolean => metadata.uid !== backup.metadata.uid;
   // A snapshot can take hours to become ready, and needs no Job until then.
   const isCopying = (it: StoredBackup): boolean => isUnfinished(it) && !isSnapshot(it);

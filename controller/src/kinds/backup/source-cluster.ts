@@ -27,6 +27,8 @@ export interface SourceCluster {
   readonly spec: CompleteMysqlClusterSpec;
   /** Undefined until the cluster's ConfigMap exists. */
   readonly timeline: string | undefined;
+  /** See `BackupConfig`. */
+  readonly replaces?: string | undefined;
 }
 
 const checkBackupSpec = makeChecker(clusterBackupSchema);
@@ -43,7 +45,7 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
   return {
     object,
     spec: isValid ? { ...spec, backup } : spec,
-    timeline: timelineOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) })),
+    ...timelineOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) })),
   };
 }
 
@@ -55,12 +57,15 @@ function serverDuringUpgrade({ status }: MysqlCluster): Partial<CompleteMysqlClu
   return { version, image: version === upgrade.from ? upgrade.fromImage : upgrade.toImage };
 }
 
-function timelineOf(configMap: KubeObject | undefined): string | undefined {
+function timelineOf(
+  configMap: KubeObject | undefined,
+): Pick<SourceCluster, 'timeline' | 'replaces'> {
   try {
     const text = String(recordOf(configMap?.['data'])[CLUSTER_CONFIG_FILE]);
-    return parseClusterConfig(JSON.parse(text)).clusterId;
+    const { clusterId, backup } = parseClusterConfig(JSON.parse(text));
+    return { timeline: clusterId, replaces: backup?.replaces };
   } catch {
-    return undefined;
+    return { timeline: undefined };
   }
 }
 

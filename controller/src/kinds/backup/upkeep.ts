@@ -33,7 +33,13 @@ export function upkeepOf(seen: UpkeepObservation): Upkeep {
   // These can contain secrets, and the way in which a cluster began does not apply to its copies.
   const { initSql: _sql, pod: _pod, bootstrap: _bootstrap, ...spec } = seen.cluster.object.spec;
   const policy = policyOf(seen);
-  return { spec, recipients: spec.backup?.encryption?.recipients ?? [], ...(policy && { policy }) };
+  const { replaces } = seen.cluster;
+  return {
+    spec,
+    ...(replaces && { replaces }),
+    recipients: spec.backup?.encryption?.recipients ?? [],
+    ...(policy && { policy }),
+  };
 }
 
 /** A keeper selects the retention rule. Manual Backups are pinned, and never expire. */

@@ -92,6 +92,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
   const backup = input.cluster?.spec.backup;
   const isStandby = status.sites?.role === 'Standby' || input.kept?.migrates === true;
   const archive = archiveStatus({
+    cluster: { namespace: metadata.namespace ?? 'default', name: metadata.name },
     isEnabled: backup !== undefined && backup.archive?.enabled !== false && !isStandby,
     primary: status.primary,
     reports: observation.reports,
