@@ -77,9 +77,13 @@ function parseLine(line: string): MemberHealth | null {
 }
 
 /** Rejects if the peer is unreachable or does not upgrade the connection. */
-export function dialHealthStream(peer: PeerEndpoint, how: RequestOptions): Promise<HealthStream> {
+export function dialHealthStream(
+  peer: PeerEndpoint,
+  how: RequestOptions,
+  own: Readonly<Record<string, string>> = {},
+): Promise<HealthStream> {
   return new Promise((resolve, reject) => {
-    const headers = { connection: 'upgrade', upgrade: PROTOCOL };
+    const headers = { ...own, connection: 'upgrade', upgrade: PROTOCOL };
     const target = { host: peer.host, port: peer.apiPort, path: PATH, headers, agent: false };
     const outgoing = request({ ...how, ...target });
     const timer = setTimeout(() => outgoing.destroy(new Error('timed out')), SILENCE_MS);

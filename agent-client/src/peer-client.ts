@@ -1,7 +1,12 @@
 /** Calls other members over persistent connections, so that a failover needs no TLS handshake. */
 import { Agent } from 'node:https';
 import type { LookupFunction } from 'node:net';
-import { type AgentCall, type AgentClient, createAgentClient } from '@radondb/api/agent-protocol';
+import {
+  type AgentCall,
+  type AgentClient,
+  createAgentClient,
+  INSTANCE_HEADER,
+} from '@radondb/api/agent-protocol';
 import type { EventLog } from '@radondb/runtime';
 import { tick } from '@radondb/runtime';
 import { closeIdleSockets } from '@radondb/runtime/http';
@@ -26,12 +31,16 @@ export interface PeerClient extends AgentClient<'member', PeerEndpoint, [options
   warm(peer: PeerEndpoint, stream?: () => HealthStream | undefined): () => void;
   /** Whether the last ping on the connection that `warm` keeps open succeeded. */
   isWarm(peer: PeerEndpoint): boolean;
+  /** Drops the connections to one peer. Requests under way fail. */
+  disconnect(peer: PeerEndpoint): void;
   /** Drops every connection. Requests under way fail. */
   close(): void;
 }
 
 export interface PeerClientOptions {
   readonly tls: TlsSource;
+  /** Only for an agent: the value of `INSTANCE_HEADER`. */
+  readonly instance?: string;
   /** The source address of connections. By default, the system chooses it. */
   readonly localAddress?: string;
   /** Resolves host names. Default: the system's resolver. */
@@ -49,9 +58,10 @@ export function createPeerClient(options: PeerClientOptions): PeerClient {
   return {
     ...pool.calls,
     route: (peer, follow) => pool.route(peer, follow),
-    healthStream: (peer) => dialHealthStream(peer, pool.dialOptions(peer)),
+    healthStream: (peer) => dialHealthStream(peer, pool.dialOptions(peer), pool.headers),
     warm: (peer, stream) => pool.warm(peer, stream),
     isWarm: (peer) => pool.isWarm(peer),
+    disconnect: (peer) => pool.disconnect(peer),
     close: () => pool.close(),
   };
 }
@@ -69,10 +79,12 @@ class PeerConnections {
         ...call,
         agent: this.#agent(peer),
         peer,
+        headers: this.headers,
         signal: options?.signal,
         timeoutMs: options?.timeoutMs ?? call.timeoutMs,
       }),
   );
+  readonly headers: Readonly<Record<string, string>>;
   readonly #files: TlsFiles;
   readonly #dialling: Pick<PeerClientOptions, 'localAddress' | 'lookup'>;
   readonly #log: EventLog;
@@ -84,6 +96,7 @@ class PeerConnections {
     this.#files = openTlsFiles(options.tls, { log: options.log, pollMs: options.tlsPollMs });
     const { localAddress, lookup } = options;
     this.#dialling = { ...(localAddress && { localAddress }), ...(lookup && { lookup }) };
+    this.headers = options.instance === undefined ? {} : { [INSTANCE_HEADER]: options.instance };
     this.#log = options.log;
     this.#warmMs = options.warmMs ?? 1_000;
     // Requests in flight finish with the old certificate, and later ones use the new one.
@@ -124,6 +137,11 @@ class PeerConnections {
 
   isWarm(peer: PeerEndpoint): boolean {
     return this.#warm.get(keyOf(peer))?.answered ?? false;
+  }
+
+  disconnect(peer: PeerEndpoint): void {
+    this.#agents.get(keyOf(peer))?.destroy();
+    this.#agents.delete(keyOf(peer));
   }
 
   close(): void {

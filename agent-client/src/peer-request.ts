@@ -17,6 +17,7 @@ export interface PeerEndpoint {
 export interface PeerRequest extends AgentCall {
   readonly agent: Agent;
   readonly peer: PeerEndpoint;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -47,8 +48,8 @@ function attempt(options: PeerRequest, timeoutMs: number): Promise<{ body: unkno
         ? {}
         : { 'content-type': 'application/json', 'content-length': payload.length };
     const { method, path, agent } = options;
-    const target = { host: peer.host, port: peer.apiPort, method, path, agent, headers };
-    const outgoing = request(target);
+    const target = { host: peer.host, port: peer.apiPort, method, path, agent };
+    const outgoing = request({ ...target, headers: { ...options.headers, ...headers } });
     const settle = (act: () => void): void => {
       clearTimeout(timer);
       signal?.removeEventListener('abort', aborted);

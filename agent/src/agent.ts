@@ -1,7 +1,9 @@
 /** Connects the components of one member and runs them until the agent stops. */
 import { rm } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import {
+  callerOf,
   createPeerClient,
   type HealthStream,
   HealthStreams,
@@ -9,7 +11,7 @@ import {
   type TlsFiles,
 } from '@radondb/agent-client';
 import type { Finding } from '@radondb/api';
-import { ARCHIVE_INCOMPLETE_FILE, drainTimeMs } from '@radondb/api/agent-protocol';
+import { ARCHIVE_INCOMPLETE_FILE, drainTimeMs, INSTANCE_HEADER } from '@radondb/api/agent-protocol';
 import { Disconnections, HostRestrictions, RouteTable } from '@radondb/proxy';
 import type { Raft } from '@radondb/raft';
 import { type Clock, type Logger, Supervisor, type Task, tick } from '@radondb/runtime';
@@ -21,6 +23,7 @@ import { Coordinator } from './cluster/coordinator.ts';
 import { HealthSender } from './cluster/health-sender.ts';
 import { HealthTable } from './cluster/health-table.ts';
 import { Lease } from './cluster/lease.ts';
+import { PeerGuard } from './cluster/peer-guard.ts';
 import { PeerWatch } from './cluster/peer-watch.ts';
 import type { RaftCaller, RaftGate } from './cluster/raft-gate.ts';
 import { allReplicasLag, FallbackRouter } from './cluster/read-fallback.ts';
@@ -104,8 +107,7 @@ export interface AgentParts {
   readonly settings?: Settings;
   /** Only in a pod: how the agent reaches the Kubernetes API. */
   readonly identity?: PodIdentity | null;
-  /** Set only if members are addressed by DNS name. */
-  readonly book?: AddressBook;
+  readonly book: AddressBook;
   readonly series?: InstalledSeries;
 }
 
@@ -124,6 +126,7 @@ export class Agent {
   readonly #streams: HealthStreams;
   readonly #hosts: HostRestrictions;
   readonly #peerWatch: PeerWatch;
+  readonly #guard: PeerGuard;
   readonly #volume: VolumeCheck;
   readonly #supervisor: Supervisor;
   readonly #taskHost: TaskHost;
@@ -148,7 +151,8 @@ export class Agent {
       tls: parts.tls,
       log,
       ...outgoingAddress(config.listen.api),
-      ...(book && { lookup: book.lookup }),
+      lookup: book.lookup,
+      instance: parts.gate.instance,
     });
     const peers = peersOf(config, this.#client);
     const lease = new Lease({ clock, leaseMs: config.times.leaseMs });
@@ -170,6 +174,7 @@ export class Agent {
     this.#member = member;
     this.#site = new SiteKeeper(context, member);
     this.#peerWatch = new PeerWatch(ports);
+    this.#guard = this.#createGuard();
     this.#volume = new VolumeCheck(context, { ...parts, disconnect: parts.gate.disconnect });
     this.#hosts = this.#createHosts();
     this.#streams = this.#createStreams();
@@ -258,12 +263,14 @@ export class Agent {
       peerWatch: this.#peerWatch,
       streams: this.#streams,
       volume: this.#volume,
+      instance: this.#parts.gate.instance,
       verifier: this.#verifier,
     });
-    const api = createAgentApi(handlers, { routes: this.#routes, log });
+    const isMember = (request: IncomingMessage): Promise<boolean> => this.#admitsToApi(request);
+    const api = createAgentApi(handlers, { routes: this.#routes, log, isMember });
     const onHealthStream = (stream: HealthStream): void => this.#streams.add(stream);
     const listeners = [
-      await listenHttps(api, { ...config.listen.api, tls, signal, log, onHealthStream }),
+      await listenHttps(api, { ...config.listen.api, tls, signal, log, onHealthStream, isMember }),
       await listenHttp(createMetricsApp(this.#monitor), { ...config.listen.metrics, signal }),
     ];
     const proxies = new Proxies({ ...context, routes: this.#routes, hosts });
@@ -331,10 +338,17 @@ export class Agent {
     if (hasForgottenEntries(failure) && config.peers.length >= 3) await recordWentBack(file);
   }
 
-  async #admitsToRaft({ id }: RaftCaller): Promise<boolean> {
+  async #admitsToApi({ socket, headers }: IncomingMessage): Promise<boolean> {
+    const instance = headers[INSTANCE_HEADER]?.toString();
+    return await this.#guard.admits({ member: callerOf(socket)?.name ?? '', instance, socket });
+  }
+
+  async #admitsToRaft({ id, ...caller }: RaftCaller): Promise<boolean> {
     const peer = this.#parts.config.peers.find(({ raftId }) => raftId === id);
     // A leader that joined while this member was away has no known address to ask.
-    return peer === undefined ? !this.#volume.isHeld : await this.#volume.mayHear(peer.name);
+    if (peer === undefined) return !this.#volume.isHeld;
+    const claim = { member: peer.name, ...caller };
+    return (await this.#guard.admits(claim)) && (await this.#volume.mayHear(peer.name));
   }
 
   async #watchVolume(signal: AbortSignal): Promise<void> {
@@ -342,6 +356,21 @@ export class Agent {
     await this.#member.stop();
     await recordWentBack(this.#parts.file);
     throw new VolumeWentBackError();
+  }
+
+  #createGuard(): PeerGuard {
+    const { gate } = this.#parts;
+    return new PeerGuard({
+      ...this.#parts,
+      instance: gate.instance,
+      health: this.#health,
+      identify: (peer) => this.#client.instance(peer),
+      onReplaced: (peer) => {
+        gate.disconnect(peer.raftId);
+        this.#streams.of(peer.name)?.socket.destroy();
+        this.#client.disconnect(peer);
+      },
+    });
   }
 
   #createHosts(): HostRestrictions {
@@ -475,7 +504,10 @@ export class Agent {
   }
 
   #findings(): readonly Finding[] {
-    const findings = this.#taskHost.findings(this.#supervisor.statuses());
+    const findings = [
+      ...this.#taskHost.findings(this.#supervisor.statuses()),
+      ...this.#guard.findings(),
+    ];
     const { obstacle } = this.#coordinator;
     if (obstacle === null) return findings;
     const { reason, message } = obstacle;
@@ -500,7 +532,7 @@ export class Agent {
     const route = routeOf({
       state: cluster.state,
       // Use IP addresses, so that the proxy does not depend on DNS for each connection.
-      peers: config.peers.map((p) => ({ ...p, host: book?.of(p.host) ?? p.host })),
+      peers: config.peers.map((p) => ({ ...p, host: book.of(p.host) })),
       health: this.#health,
       nowMs,
       caughtUp: cluster.caughtUp,

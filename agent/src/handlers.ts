@@ -46,6 +46,7 @@ export interface HandlerParts {
   readonly streams: HealthStreams;
   readonly hosts: HostRestrictions;
   readonly verifier: Verifier;
+  readonly instance: string;
   readonly volume: VolumeCheck;
   readonly settings: Settings | undefined;
 }
@@ -86,6 +87,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     health: (health, { response }) => {
       if (peerWatch.hear(health, response.req.socket)) parts.streams.offer(health);
     },
+    instance: () => ({ instance: parts.instance }),
     volumeStamp: (request, { caller, signal }) => parts.volume.answer(caller.name, request, signal),
     switchover: (request, { signal }) => switchover(parts, request, signal),
     applied: async (request, { signal }) => {

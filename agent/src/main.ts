@@ -90,7 +90,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const loop = new EventLoopMonitor(clock, log);
   await dropOutdatedRaftLog(file, directory);
   const stamps = await VolumeStamps.open(config);
-  const gate = new RaftGate();
+  const gate = new RaftGate(config.clusterId);
   const raft = await openRaft(config, cluster.stateMachine, {
     gate,
     mayBegin: !file.record.hadData || founds !== null,

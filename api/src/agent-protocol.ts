@@ -32,6 +32,7 @@ export * from './agent-protocol/force-apply.ts';
 export type { HeldVolume } from './agent-protocol/held-volume.ts';
 export * from './agent-protocol/host-patterns.ts';
 export * from './agent-protocol/init-sql.ts';
+export * from './agent-protocol/instance.ts';
 export * from './agent-protocol/link.ts';
 export * from './agent-protocol/logins.ts';
 export * from './agent-protocol/marked-accounts.ts';

@@ -27,6 +27,11 @@ export interface AddressBookOptions {
 
 const PATIENCE_MS = 1_000;
 
+/** Removes the prefix with which a dual-stack listener shows an IPv4 address. */
+export function plainAddress(address: string): string {
+  return address.replace(/^::ffff:(?=\d+\.)/, '');
+}
+
 export class AddressBook {
   readonly #ask: AskForAddress;
   readonly #earlier: ReadonlyMap<string, string>;
@@ -48,10 +53,15 @@ export class AddressBook {
     return this.#known.get(name) ?? name;
   }
 
+  /** The last known address, even if only the previous agent process knew it. */
+  saved(name: string): string | undefined {
+    return this.#known.get(name) ?? this.#earlier.get(name);
+  }
+
   /** Records the address of a connection whose certificate has been verified. */
   heard(name: string, address: string | undefined): void {
     if (address === undefined || isIP(name) !== 0) return;
-    this.#learn(name, address.replace(/^::ffff:(?=\d+\.)/, ''));
+    this.#learn(name, plainAddress(address));
   }
 
   #learn(name: string, address: string): void {
@@ -62,6 +72,13 @@ export class AddressBook {
 
   /** Resolves a name with DNS. A failure keeps the cached address. @throws the resolver's error */
   async ask(name: string): Promise<string> {
+    const address = await this.resolve(name);
+    if (address !== name) this.#learn(name, address);
+    return address;
+  }
+
+  /** Like `ask`, but leaves the cached address, which may be newer than the one in DNS. */
+  async resolve(name: string): Promise<string> {
     if (isIP(name) !== 0) return name;
     const asking = this.#asking.get(name) ?? this.#inTurn(name);
     this.#asking.set(name, asking);
@@ -91,9 +108,7 @@ export class AddressBook {
     const answer = before.then(() => this.#ask(name));
     this.#turn = answer.catch(() => {});
     try {
-      const address = await answer;
-      this.#learn(name, address);
-      return address;
+      return await answer;
     } finally {
       this.#asking.delete(name);
     }

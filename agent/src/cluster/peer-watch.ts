@@ -99,7 +99,7 @@ export class PeerWatch {
 }
 
 /** Istio's sidecar passes connections on from 127.0.0.6 or ::6, and Linkerd's from the pod itself. */
-function isFromMeshProxy(socket: Pick<Socket, 'remoteAddress' | 'localAddress'>): boolean {
+export function isFromMeshProxy(socket: Pick<Socket, 'remoteAddress' | 'localAddress'>): boolean {
   const { remoteAddress = '', localAddress } = socket;
   return /^((::ffff:)?127\.0\.0\.6|::6)$/.test(remoteAddress) || remoteAddress === localAddress;
 }

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 
 export interface RaftCaller {
@@ -10,6 +11,8 @@ type Rule = (caller: RaftCaller) => Promise<boolean>;
 
 /** Lets the agent decide who may connect to raft, which is opened before the agent exists. */
 export class RaftGate {
+  /** Identifies this process to its peers, in raft and in API calls. */
+  readonly instance: string;
   /** Connections wait until this is called. */
   open: (rule: Rule) => void = () => {};
   readonly #rule = new Promise<Rule>((resolve) => {
@@ -18,6 +21,9 @@ export class RaftGate {
   /** Closes all connections to and from a peer. `openRaft` sets it. */
   disconnect: (raftId: number) => void = () => {};
 
-  readonly admit = async (caller: RaftCaller): Promise<boolean> =>
-    await (await this.#rule)(caller);
+  constructor(clusterId: string) {
+    this.instance = `${clusterId}/${randomUUID()}`;
+  }
+
+  readonly admit = async (caller: RaftCaller): Promise<boolean> => await (await this.#rule)(caller);
 }

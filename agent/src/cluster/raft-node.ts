@@ -50,7 +50,7 @@ export async function openRaft(
     ...outgoingAddress(config.listen.raft),
     ...(lookup === undefined ? {} : { lookup }),
     tls: { ...tls.current(), checkPeer },
-    ...(gate && { admit: gate.admit }),
+    ...(gate && { admit: gate.admit, instance: gate.instance }),
   });
   if (gate) gate.disconnect = (id) => transport.disconnect(id, { except: '' });
   const reload = (): void => transport.reloadTls({ ...tls.current(), checkPeer });

@@ -3,6 +3,7 @@
  * it with `listenHttps`: every request without a client certificate is refused.
  */
 
+import type { IncomingMessage } from 'node:http';
 import { type Caller, callerOf } from '@radondb/agent-client';
 import type { ApiError } from '@radondb/api';
 import {
@@ -45,10 +46,24 @@ export type AgentHandlers = {
 
 export const BODY_LIMIT_BYTES = 1024 * 1024;
 
+/** Whether a request with a member's certificate comes from that member itself (I15). */
+export type MemberCheck = (request: IncomingMessage) => Promise<boolean>;
+
+/** The check itself calls `instance`, and backup Jobs use the certificate of the first member. */
+const UNCHECKED: ReadonlySet<string> = new Set<EndpointName>([
+  'instance',
+  'backupDonor',
+  'backupCheck',
+]);
+
 /** Returns the app without starting a listener. */
 export function createAgentApi(
   handlers: AgentHandlers,
-  { routes, log }: { readonly routes: RouteSource; readonly log?: EventLog },
+  {
+    routes,
+    log,
+    isMember,
+  }: { readonly routes: RouteSource; readonly log?: EventLog; readonly isMember?: MemberCheck },
 ): Express {
   const app = express();
   app.disable('x-powered-by');
@@ -67,6 +82,7 @@ export function createAgentApi(
   for (const [name, endpoint] of Object.entries<Endpoint>(AGENT_ENDPOINTS)) {
     const handler = all[name as EndpointName] as Handler | undefined;
     const steps = [admit(...endpoint.callers)];
+    if (isMember && !UNCHECKED.has(name)) steps.push(refuseDuplicates(isMember));
     if (endpoint.request !== undefined) steps.push(body);
     if (handler !== undefined) steps.push(serve(endpoint, handler));
     app[endpoint.method === 'GET' ? 'get' : 'post'](endpoint.path, steps);
@@ -96,6 +112,19 @@ function admit(...kinds: readonly Caller['kind'][]): RequestHandler {
     if (!kinds.includes(requireCaller(request).kind)) {
       throw new ApiFailureError(403, 'FORBIDDEN', `only a ${kinds.join(' or ')} may do this`);
     }
+    next();
+  };
+}
+
+function refuseDuplicates(isMember: MemberCheck): RequestHandler {
+  return async (request, _response, next) => {
+    const { kind, name } = requireCaller(request);
+    if (kind === 'member' && !(await isMember(request)))
+      throw new ApiFailureError(
+        403,
+        'FORBIDDEN',
+        `the caller is not the current process of ${name} in this cluster`,
+      );
     next();
   };
 }

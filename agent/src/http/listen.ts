@@ -10,6 +10,7 @@ import {
   type TlsSource,
 } from '@radondb/agent-client';
 import type { EventLog } from '@radondb/runtime';
+import type { MemberCheck } from './agent-api.ts';
 
 export interface ListenOptions {
   readonly host: string;
@@ -25,6 +26,7 @@ export interface HttpsListenOptions extends ListenOptions {
   /** The interval at which the TLS files are checked for changes. */
   readonly tlsPollMs?: number;
   readonly onHealthStream?: (stream: HealthStream) => void;
+  readonly isMember?: MemberCheck;
 }
 
 export interface Listener {
@@ -46,13 +48,17 @@ export function listenHttps(app: RequestListener, options: HttpsListenOptions): 
     minVersion: 'TLSv1.3',
     handshakeTimeout: 10_000,
   } as const;
-  const { onHealthStream } = options;
+  const { onHealthStream, isMember = async () => true } = options;
   const upgrades = onHealthStream && { shouldUpgradeCallback: requestsHealthStream };
   const server = createHttpsServer({ ...files.current(), ...policy, ...upgrades }, app);
   if (onHealthStream)
-    server.on('upgrade', (request, _socket, head) =>
-      onHealthStream(acceptHealthStream(request, head)),
-    );
+    server.on('upgrade', (request, socket, head) => {
+      socket.on('error', () => socket.destroy());
+      void isMember(request).then((isAdmitted) => {
+        if (isAdmitted && socket.writable) onHealthStream(acceptHealthStream(request, head));
+        else socket.destroy();
+      });
+    });
   files.onChange((material) => server.setSecureContext({ ...material, ...policy }));
   server.on('tlsClientError', (error: NodeJS.ErrnoException) => {
     options.log?.debug({ code: error.code }, 'TLS handshake failed');

@@ -22,6 +22,7 @@ import { parseFenceRequest } from './fence.ts';
 import { parseForceApplyRequest } from './force-apply.ts';
 import { parseHeldVolume } from './held-volume.ts';
 import { parseHostPatternsAnswer } from './host-patterns.ts';
+import { parseInstanceAnswer } from './instance.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
 import { parseMarkedAccounts } from './marked-accounts.ts';
 import { parseMemberReport } from './member-report.ts';
@@ -67,6 +68,15 @@ const ALSO_PROXIES = [...ANYONE, 'proxy'] as const;
 export const AGENT_ENDPOINTS = {
   /** Keeps a connection between two members open. */
   ping: { method: 'GET', path: '/v1/ping', callers: ANYONE, idempotent: true },
+  /** Which process answers at a member's address (I15). */
+  instance: {
+    method: 'GET',
+    path: '/v1/instance',
+    callers: MEMBERS,
+    answer: parseInstanceAnswer,
+    idempotent: true,
+    timeoutMs: 3_000,
+  },
   status: {
     method: 'GET',
     path: '/v1/status',

@@ -144,6 +144,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
         'RelayLogIntact',
         'RelayLogGate',
         'VolumeCurrent',
+        'MembersUnique',
         'Archiving',
         'BinlogRetention',
       ].includes(type) &&

@@ -28,6 +28,24 @@ describe('the TCP transport', () => {
     );
   });
 
+  it('welcomes only the instance that the application admits', async (t) => {
+    const admit = async ({ instance }) => {
+      if (instance === undefined) throw new Error('no instance');
+      return instance === 'real';
+    };
+    const a = await end(t, 1, { admit });
+    for (const options of [{ instance: 'copy' }, {}]) {
+      const copy = await end(t, 2, options);
+      copy.transport.setPeers(new Map([[1, a.transport.address]]));
+      await until('it is refused', () => copy.transport.refused.node > 0);
+    }
+    assert.equal(a.transport.peer(2).lastActiveAgoMs, null);
+    const b = await end(t, 2, { instance: 'real' });
+    introduce(a, b);
+    await until('it can send', () => b.transport.send(heartbeat(2, 1)));
+    await until('it came', () => a.received.length > 0);
+  });
+
   it('reports a lost peer immediately, and reconnects when it returns', async (t) => {
     const a = await end(t, 1);
     const b = await end(t, 2);
