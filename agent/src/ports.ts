@@ -208,7 +208,7 @@ export interface ControlledMysqld {
   /** Whether the binlog proves that none of these transactions changed data. The server may be up. */
   areNoOps(gtids: GtidSet, options?: { readonly acceptsEmpty: boolean }): Promise<boolean>;
   /** Assigns a new server_uuid (I11). mysqld must be down. */
-  renewServerUuid(uuid?: string): Promise<void>;
+  renewServerUuid(): Promise<void>;
   /**
    * Truncates the void transactions, which `beyond` selects, from the binlog, after saving evidence
    * and renewing server_uuid. Refuses unless crash recovery is certain to roll them back. Call it

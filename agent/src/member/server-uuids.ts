@@ -3,20 +3,21 @@ import { randomUUID } from 'node:crypto';
 import { type GtidSet, gtidsOfUuid, unionGtids } from '@radondb/api';
 import { readServerUuid } from '../mysqld/disk-content.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
+import { renewServerUuid } from '../mysqld/rewind.ts';
 import type { Needs } from './context.ts';
 
 const KEPT = 12;
 
-/** mysqld must be down. A data directory that was never started needs no new UUID. */
-export async function renewUuid(
-  context: Needs<'config' | 'file' | 'log' | 'server'>,
-): Promise<void> {
-  const { config, file, log, server } = context;
-  const before = await readServerUuid(mysqldLayout(config.directory).data);
+/** Call it after `checkForData` has ended any earlier mysqld, and before any scan or start. */
+export async function renewUuid(context: Needs<'config' | 'file' | 'log'>): Promise<void> {
+  const { config, file, log } = context;
+  const { data } = mysqldLayout(config.directory);
+  const before = await readServerUuid(data);
+  // It was never started, and gets a new UUID anyway.
   if (before === null) return;
   const uuid = randomUUID();
   await file.update({ serverUuids: [uuid, ...uuidsOf(context, before)].slice(0, KEPT) });
-  await server.renewServerUuid(uuid);
+  await renewServerUuid(data, uuid);
   log.info(
     { before, uuid },
     'renewed server_uuid, because no running member confirms that this volume is current',

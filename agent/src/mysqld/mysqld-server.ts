@@ -426,10 +426,10 @@ class MysqldServerAdapter implements ControlledMysqld {
     return await this.#noOps.areNoOps(gtids, acceptsEmpty);
   }
 
-  async renewServerUuid(uuid?: string): Promise<void> {
+  async renewServerUuid(): Promise<void> {
     await this.#whileDown(
       'renew server_uuid',
-      async () => await renewServerUuid(this.#layout.data, uuid),
+      async () => await renewServerUuid(this.#layout.data),
     );
   }
 

@@ -43,7 +43,6 @@ async function start(t: TestContext, answers: Record<string, object | string | n
   const context = {
     ...{ config, file, log: SILENT, findings: new Findings(SILENT), peers: { volumeStamp } },
     cluster: { caughtUp: false },
-    server: { renewServerUuid: (uuid: string) => renewServerUuid(data, uuid) },
   };
   const disconnect = t.mock.fn();
   const raft = { status: () => ({ term, commitIndex: term }) };
