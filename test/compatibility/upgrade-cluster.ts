@@ -22,6 +22,7 @@ import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-w
 import {
   CURRENT_ROOT,
   FIRST_RELEASE,
+  FOURTH_RELEASE,
   releasedRoot,
   SECOND_RELEASE,
   THIRD_RELEASE,
@@ -31,7 +32,8 @@ const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
 const OURS = '/apis/radondb.com/v1/namespaces/default';
 const CORE = '/api/v1/namespaces/default';
-const DEFAULTS = 'SELECT @@sql_mode, @@log_bin_trust_function_creators, @@disabled_storage_engines';
+const DEFAULTS = `SELECT @@sql_mode, @@log_bin_trust_function_creators, @@disabled_storage_engines,
+  @@innodb_native_foreign_keys, @@collation_server`;
 
 /** The current controller adds these keys to the Secrets of the first release, and changes no others. */
 const ADDED_KEYS = [
@@ -49,12 +51,14 @@ export function testClusterOf(commit) {
 function upgradeCluster(commit) {
   const addedKeys = commit === FIRST_RELEASE ? ADDED_KEYS : [];
   const hasAdministrators = ![FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE].includes(commit);
+  const undoesSets = hasAdministrators && commit !== FOURTH_RELEASE;
   const verdict = hasAdministrators ? 'accepts' : 'refuses';
   let demo: DemoCluster;
   let released: string;
   let programs: Programs;
   let login: Login;
   let writer: SteadyWriter;
+  let undone: string;
   /** What the released code had stored when it stopped. */
   let stored: Awaited<ReturnType<typeof contents>>;
 
@@ -216,6 +220,22 @@ function upgradeCluster(commit) {
     );
   }
 
+  /** Undoes two transactions, of which one has a conflict. @returns their GTID set */
+  async function undoSetPartly() {
+    const [{ gtids }] = await query(
+      {},
+      'CREATE TABLE prices (id INT PRIMARY KEY, price INT)',
+      'INSERT INTO prices VALUES (1, 10), (2, 20)',
+      'SET @earlier = @@global.gtid_executed',
+      'UPDATE prices SET price = 0 WHERE id = 1',
+      'UPDATE prices SET price = 0 WHERE id = 2',
+      'SELECT GTID_SUBTRACT(@@global.gtid_executed, @earlier) AS gtids',
+    );
+    await query({}, 'UPDATE prices SET price = 25 WHERE id = 2');
+    await demo.ok('undo', 'demo', '--gtid', gtids, '--table', 'app.prices', '--skip-conflicts');
+    return gtids;
+  }
+
   before(async () => {
     released = await releasedRoot(commit);
     demo = new DemoCluster(commit === FIRST_RELEASE ? {} : { RADONDB_LOCAL_BACKUPS: 'manual' });
@@ -241,6 +261,7 @@ function upgradeCluster(commit) {
     );
     await demo.eventually('user reports is Ready', () => isReady(`${OURS}/mysqlusers/reports`));
     if (commit !== FIRST_RELEASE) await backUpAndArchive();
+    if (undoesSets) undone = await undoSetPartly();
     stored = await contents();
     await demo.ok('down');
     await leaveDefaultPorts();
@@ -262,6 +283,13 @@ function upgradeCluster(commit) {
       assert.deepEqual(await contents(), stored);
       assert.ok(!releasedAgent.equals(await agent()), 'the members run the current agent');
       await query(await account('orders'), "INSERT INTO orders VALUES (3, 1, 'new')");
+
+      if (undoesSets) {
+        const again = await demo.ok('undo', 'demo', '--gtid', undone, '--table', 'app.prices');
+        assert.match(again, /already partly undone.*undo of 2 transactions was partial/s);
+        const prices = await query({}, 'SELECT price FROM prices ORDER BY id');
+        assert.deepEqual(prices, [{ price: 10 }, { price: 25 }]);
+      }
 
       // The CA of the first release has no key identifiers, and is still replaced without a restart.
       const earlier = await agents();
