@@ -5,6 +5,7 @@ import { DEPLOYMENTS, MYSQL_CLUSTERS, STATEFUL_SETS } from '@radondb/kube/resour
 import { pino } from 'pino';
 import { fleetRequeueMs } from '../../src/kinds/cluster/plan.ts';
 import { createMysqlClusterReconcile, isWorthWriting } from '../../src/kinds/cluster/reconcile.ts';
+import { ask, operations, restarts } from './a-running-cluster.ts';
 import { OPERATOR, World } from './world.ts';
 
 function aReconcile(world: World) {
@@ -39,6 +40,76 @@ async function aRunningCluster() {
   world.writes.length = 0;
   return { world, reconcile };
 }
+
+suite('a cluster that has lost its status', () => {
+  async function aReturnedCluster() {
+    const { world, reconcile } = await aRunningCluster();
+    const run = async (turns = 20) => {
+      for (let turn = 0; turn < turns; turn += 1) {
+        await reconcile();
+        world.settle();
+      }
+    };
+    ask(world, 'restart', 'old');
+    ask(world, 'rotate-credentials', 'old');
+    await run();
+    const creationTimestamp = new Date(world.nowMs).toISOString();
+    const metadata = { ...world.cluster.metadata, creationTimestamp };
+    world.put(MYSQL_CLUSTERS, { ...world.cluster, metadata, status: { observedGeneration: -1 } });
+    world.writes.length = 0;
+    return { world, run };
+  }
+
+  test('repeats no request, and runs a new one', async () => {
+    const { world, run } = await aReturnedCluster();
+    for (const name of ['switchover', 'force-apply', 'rotate-ca', 'maintenance', 'verify'])
+      ask(world, name, '2020-01-01T00:00:00Z');
+    for (const name of ['restart-member', 'rebuild', 'recover'])
+      ask(world, name, 'old member=demo-2');
+    await run();
+    assert.deepEqual(
+      operations(world).map(({ state }) => state),
+      Array(9).fill('Refused'),
+    );
+    assert.deepEqual(
+      world.writes.filter((it) => !it.includes('MysqlCluster')),
+      [],
+    );
+    ask(world, 'restart-member', 'new member=demo-2');
+    await run();
+    assert.deepEqual(restarts(world), ['delete Pod demo-2']);
+  });
+
+  test('runs a request of the CLI that precedes its first reconcile', async () => {
+    const { world, run } = await aReturnedCluster();
+    world.nowMs += 500;
+    ask(world, 'restart-member', `${new Date(world.nowMs).toISOString()}-a1b2c3 member=demo-2`);
+    await run();
+    assert.deepEqual(restarts(world), ['delete Pod demo-2']);
+  });
+
+  test('mounts the source of spec.bootstrap.restore only if its volumes are empty', async () => {
+    const { world, run } = await aReturnedCluster();
+    const from = { cluster: { name: 'old' }, store: { volume: { claimName: 'long-gone' } } };
+    world.spec({ bootstrap: { restore: { from } } });
+    world.remove(STATEFUL_SETS, 'demo');
+    const isMountedWith = async (status) => {
+      world.members.status = status;
+      await run(3);
+      return JSON.stringify(world.get(STATEFUL_SETS, 'demo')).includes('long-gone');
+    };
+    const { status } = world.members;
+    const silent = () => Promise.reject(new Error('starting'));
+    const empty = async (...call) => {
+      const report = await status(...call);
+      const log = { ...report.log, phase: 'none', epoch: 0, primary: null };
+      return { ...report, state: 'down', log, disk: { ...report.disk, hasData: false } };
+    };
+    assert.equal(await isMountedWith(silent), false);
+    assert.equal(await isMountedWith(empty), true);
+    assert.equal(await isMountedWith(silent), true);
+  });
+});
 
 suite('one reconcile', () => {
   test('of a cluster that is up to date writes nothing and is requeued', async () => {

@@ -7,7 +7,8 @@ import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
 import { clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
 import { MIGRATOR, query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
-import { addressOf } from '../../support/site.ts';
+import { exported, lose } from '../../support/returned.ts';
+import { addressOf, Site } from '../../support/site.ts';
 import { type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
 const { installation, skip } = await serverOfSeries('9.7');
@@ -100,4 +101,14 @@ it('migrates a running server and loses no write', { skip }, async (t) => {
     { ...login, user: 'reports', password: 'declared-password' },
     'SELECT * FROM shop.cheap',
   );
+
+  // Without its status, the cluster still knows that the migration is over.
+  const site = new Site('demo', { box: demo });
+  const saved = await site.cluster();
+  await lose(site, saved);
+  await demo.eventually('the pods are gone', async () => (await site.list('pods')).length === 0);
+  await site.create(exported(saved));
+  assert.deepEqual((await demo.ready()).migration.completed, saved.status.migration.completed);
+  const shop = { ...(await demo.login()), ...SHOP_USER };
+  await assert.rejects(query(shop, 'INSERT INTO digits VALUES (10)'), /Duplicate entry/);
 });

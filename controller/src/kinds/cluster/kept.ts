@@ -28,6 +28,7 @@ import type { Observation } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
 import { CLUSTER_ID_LABEL, DEFAULTS_VERSION_LABEL } from './resources/metadata.ts';
 import { firstMembers, type KeptDecisions, readersOf } from './resources/model-of.ts';
+import { needsSourceClaim } from './restore/source-claim.ts';
 import { temporaryMemberOf, votersNeeded } from './storage/state.ts';
 
 export interface Kept extends KeptDecisions {
@@ -61,7 +62,9 @@ export function keptDecisions(
     ...kept,
     bootstrap: false,
     isRestoring,
-    ...(isRestoring && volume && { sourceClaim: volume.claimName }),
+    ...(isRestoring &&
+      volume &&
+      needsSourceClaim(observation, volume.claimName) && { sourceClaim: volume.claimName }),
   };
 }
 

@@ -14,6 +14,7 @@ import {
   nameOfKey,
   type ObjectToWrite,
   type Reconcile,
+  type ReconcileResult,
 } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { EVENT_REASONS, type EventReason } from './actions.ts';
@@ -21,6 +22,8 @@ import { type ApplyDeps, applyActions } from './apply.ts';
 import { DisconnectionEvents } from './disconnection-events.ts';
 import type { Admitted, Observation } from './observation.ts';
 import { type ObserveDeps, observe } from './observe.ts';
+import { storeOperations } from './operations/carry-out.ts';
+import { inheritedRefusals } from './operations/inherited.ts';
 import { fleetRequeueMs, planMysqlCluster } from './plan.ts';
 import { SwitchoverBackoff } from './switchover-backoff.ts';
 
@@ -73,8 +76,8 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       deps.accounts?.forget(key);
       return { outcome: 'gone' };
     }
-    // Kubernetes deletes the owned objects. There is no finalizer that could block the deletion.
-    if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
+    const early = await beforePlanning(deps, cluster, signal);
+    if (early !== null) return early;
     const known = [...(admittedOf.get(key) ?? [])];
     const admitted = new Map(known.filter(([, it]) => deps.now() < it.untilMs));
     admittedOf.set(key, admitted);
@@ -122,6 +125,22 @@ async function withAccounts(
 ): Promise<MysqlClusterStatus> {
   const status = deps.accounts?.withConditions(observation, planned) ?? planned;
   return (await deps.redirectSecrets?.(observation, status, signal)) ?? status;
+}
+
+/** @returns null if the reconcile continues */
+async function beforePlanning(
+  deps: MysqlClusterDeps,
+  cluster: KubeObject,
+  signal: AbortSignal,
+): Promise<ReconcileResult | null> {
+  // Kubernetes deletes the owned objects. There is no finalizer that could block the deletion.
+  if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
+  const refusals = inheritedRefusals(cluster, deps.now());
+  if (refusals.length > 0) {
+    await storeOperations(deps, cluster, refusals, signal);
+    return { outcome: 'refused inherited requests', requeueAfterMs: SOON_MS };
+  }
+  return null;
 }
 
 /** A change of only the volatile fields waits for the periodic write (`isDue`). */
