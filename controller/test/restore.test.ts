@@ -4,7 +4,8 @@ import { resolveSource } from '@radondb/kube/clusters';
 import { incarnationNow } from '../src/kinds/cluster/incarnation.ts';
 import { planBootstrap } from '../src/kinds/cluster/plan-bootstrap.ts';
 import { checkUndoCopies, fencedForRestore } from '../src/kinds/cluster/restores.ts';
-import { planRestore, restoreIdOf } from '../src/kinds/restore/plan.ts';
+import { missingOrigin, restoreIdOf } from '../src/kinds/restore/origin.ts';
+import { planRestore } from '../src/kinds/restore/plan.ts';
 
 const VOTERS = ['demo-0', 'demo-1', 'demo-2'];
 const metadata = { name: 'demo', namespace: 'shop' };
@@ -129,6 +130,65 @@ describe('an in-place Restore', () => {
       [0, 1, 2].map((replicas) => problems(replicas).length),
       [0, 1, 0],
     );
+  });
+});
+
+describe('a Restore that returns without its status (B9)', () => {
+  const step = (cluster, spec = {}, generation = 1) => {
+    const annotations = { 'radondb.com/origin': `${id}/old` };
+    const metadata = { name: 'r', uid: 'new', generation, annotations };
+    const { fields, verdict, call } = planRestore(
+      { ...aRestore({}, spec), metadata },
+      aCluster(cluster),
+    );
+    return [verdict.reason, fields.member, call?.do].join(' ').trim();
+  };
+  const restored = { clusterId: 'c.1', own: { state: 'applied', hasUndo: true } };
+
+  it('neither restores nor cuts over on its own timeline', () => {
+    assert.equal(step({}), 'NotRepeated');
+    for (const state of ['running', 'staged', 'failed'])
+      assert.equal(step({ own: { state } }), 'NotRepeated demo-1 discard');
+  });
+
+  it('waits for the member with its undo copy, also without the annotation', () => {
+    const starting = { ...restored, away: ['demo-1'] };
+    assert.equal(step(starting), 'WaitingForCluster');
+    assert.equal(planRestore(aRestore(), aCluster(starting)).verdict.reason, 'WaitingForCluster');
+    assert.equal(step(restored), 'Restored demo-1');
+  });
+
+  it('is undone only on a new request', () => {
+    assert.equal(step(restored, { outcome: 'Undo' }), 'NotRepeated');
+    assert.equal(step(restored, { outcome: 'Undo' }, 2), 'Restored demo-1');
+  });
+});
+
+describe('the origin of a Restore', () => {
+  const opened = { status: { epoch: 3 } };
+  const originOf = (metadata, cluster = opened, status = { observedGeneration: -1 }) =>
+    missingOrigin({ ...aRestore(status), metadata: { name: 'r', uid: 'u', ...metadata } }, cluster);
+  const finalizers = ['radondb.com/restore'];
+  const from = (origin) => ({ finalizers, annotations: { 'radondb.com/origin': origin } });
+
+  it('is the object itself if it is new, is an edited export, or began under 0.4.0', () => {
+    assert.equal(originOf({}), `${id}/u`);
+    assert.equal(originOf(from('another/old')), `${id}/u`);
+    assert.equal(originOf({ finalizers }, opened, { member: 'demo-1' }), `${id}/u`);
+    assert.equal(originOf({}, opened, { phase: 'Failed' }), `${id}/u`);
+  });
+
+  it('is never replaced', () => assert.equal(originOf(from(`${id}/old`)), null));
+
+  it('is unknown for an export of 0.4.0, and for a manifest that comes with its cluster', () => {
+    const labels = { 'velero.io/restore-name': 'r' };
+    const origins = [
+      originOf({ labels }),
+      originOf({ finalizers }),
+      originOf({}, null),
+      originOf({}, {}),
+    ];
+    assert.deepEqual(new Set(origins), new Set([`${id}/unknown`]));
   });
 });
 

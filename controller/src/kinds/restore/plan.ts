@@ -1,15 +1,21 @@
 /** The next step of an in-place Restore. Pure. See docs/design/restore.md. */
 
-import { applyDefaults, type MemberReport, type MysqlCluster, targetOrDefault } from '@radondb/api';
+import {
+  applyDefaults,
+  isEarlierIncarnation,
+  type MemberReport,
+  type MysqlCluster,
+  targetOrDefault,
+} from '@radondb/api';
 import { matchesPrimary, type RestoreReport } from '@radondb/api/agent-protocol';
 import { describeRestored, describeRestoreProgress, isMigrating } from '@radondb/api/status';
 import type { Restore, RestoreStatus } from '@radondb/api/v1';
 import { type ResolvedSource, SourceError } from '@radondb/kube/clusters';
-import { contentDigest } from '../../content-digest.ts';
 import type { Verdict } from '../accounts/verdict.ts';
 import { openPrimary } from '../cluster/open-primary.ts';
 import type { StageOrder } from '../cluster/restore/stage.ts';
 import { differingMembers } from '../cluster/verify/differing.ts';
+import { hasReturned, restoreIdOf } from './origin.ts';
 
 export type RestoreFields = Omit<RestoreStatus, 'conditions' | 'observedGeneration'>;
 
@@ -46,11 +52,6 @@ interface Situation {
   readonly own: RestoreReport | null | undefined;
 }
 
-/** A Restore that is created again from the same manifest finds its undo copy. */
-export function restoreIdOf({ metadata, spec }: Restore): string {
-  return contentDigest({ name: metadata.name, ...spec, outcome: null });
-}
-
 export function planRestore(restore: Restore, cluster: SeenCluster | null): RestoreStep {
   const { conditions: _, observedGeneration: _generation, ...fields } = restore.status ?? {};
   if (cluster === null)
@@ -74,10 +75,8 @@ export function failed(reason: string, message: string): RestoreStep {
 function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
   const reports = cluster.voters.flatMap((name) => cluster.reports.get(name) ?? []);
   const known = reports.find((it) => it.restore?.id === restoreIdOf(restore));
-  if (known?.restore?.hasUndo === true) return restoring(known.member, 'Resuming.');
-  if (restore.spec.outcome === 'Undo') return canceled();
-  const refusal = timelineRefusal(restore, cluster);
-  if (refusal !== null) return refusal;
+  const instead = insteadOfStarting(restore, cluster, known);
+  if (instead !== null) return instead;
   if (isMigrating(cluster.object))
     return failed('Unsupported', 'A cluster cannot be restored before its migration has cut over.');
   if (cluster.object.spec.sites !== undefined)
@@ -86,8 +85,7 @@ function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
   if (busy !== undefined)
     return failed('AnotherRestoreActive', 'Confirm, undo or delete the earlier Restore first.');
   const primary = openPrimary(cluster)?.member;
-  if (primary === undefined || reports.length < cluster.voters.length)
-    return waiting({}, 'WaitingForCluster', 'Waiting for a primary, and for all voters to answer.');
+  if (primary === undefined || reports.length < cluster.voters.length) return waitingForVoters();
   const able = reports.filter((it) => it.restore !== undefined);
   if (able.length < reports.length)
     return failed('AgentTooOld', 'Restart the cluster first, so that it runs the current agent.');
@@ -105,6 +103,47 @@ function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
   if (replica === undefined && primary === temporaryMember)
     return waiting({}, 'WaitingForCluster', `Waiting for a voter other than ${primary}.`);
   return restoring(replica?.member ?? primary, 'Starting.');
+}
+
+/** @param known the member that has something of this restore */
+function insteadOfStarting(
+  restore: Restore,
+  cluster: SeenCluster,
+  known: MemberReport | undefined,
+): RestoreStep | null {
+  const isReturned = hasReturned(restore);
+  if (known?.restore?.hasUndo === true && !isReturned) return restoring(known.member, 'Resuming.');
+  // A member that has not started yet may hold the undo copy.
+  const mayHaveRun = isReturned || isEarlierIncarnation(restore.spec.clusterId, cluster.clusterId);
+  const isWhole =
+    openPrimary(cluster) !== null && cluster.voters.every((name) => cluster.reports.get(name));
+  if (mayHaveRun && !isWhole) return waitingForVoters();
+  if (isReturned && known !== undefined) return afterReturn(restore, known);
+  if (restore.spec.outcome === 'Undo') return canceled();
+  return timelineRefusal(restore, cluster) ?? (isReturned ? notRepeated() : null);
+}
+
+/** It only takes charge of its undo copy again. An undo needs a new decision by the user (B9). */
+function afterReturn({ metadata, spec }: Restore, known: MemberReport): RestoreStep {
+  const { member, restore: own } = known;
+  if (own?.hasUndo !== true || own.state !== 'applied')
+    return { ...notRepeated(), fields: { phase: 'Failed', member }, call: { do: 'discard' } };
+  if (spec.outcome !== 'Undo' || (metadata.generation ?? 1) > 1)
+    return waiting({ phase: 'Restored', member }, 'Restored', 'Resuming.');
+  return notRepeated(
+    `${member} keeps the previous data. Delete this Restore, create it again with spec.outcome Pending, and then confirm or undo it.`,
+  );
+}
+
+function notRepeated(advice = 'To restore now, create a Restore with another name.'): RestoreStep {
+  return failed(
+    'NotRepeated',
+    `This Restore was created from a saved manifest or together with its cluster, so it may have run before. The cluster's data is unchanged. ${advice}`,
+  );
+}
+
+function waitingForVoters(): RestoreStep {
+  return waiting({}, 'WaitingForCluster', 'Waiting for a primary, and for all voters to answer.');
 }
 
 /** A bootstrap also leaves an applied restore, but without an undo copy. */

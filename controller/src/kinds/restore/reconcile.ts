@@ -16,7 +16,9 @@ import type { Observation } from '../cluster/observation.ts';
 import { observe } from '../cluster/observe.ts';
 import { sendStage } from '../cluster/restore/stage.ts';
 import type { KindContext } from '../kind.ts';
-import { failed, planRestore, type RestoreStep, restoreIdOf, type SeenCluster } from './plan.ts';
+import { ORIGIN_ANNOTATION } from '../returned.ts';
+import { missingOrigin, restoreIdOf } from './origin.ts';
+import { failed, planRestore, type RestoreStep, type SeenCluster } from './plan.ts';
 
 const FIELD_MANAGER = 'radondb-controller';
 const STATUS_MANAGER = 'radondb-controller-status';
@@ -35,7 +37,7 @@ export function createRestoreReconcile(context: KindContext): Reconcile {
   return async (key, { signal }) => {
     const restore = context.read(RESTORES, nameOfKey(key)) as Stored | undefined;
     if (restore === undefined) return { outcome: 'gone' };
-    const { namespace = 'default', deletionTimestamp, finalizers = [] } = restore.metadata;
+    const { namespace = 'default', deletionTimestamp } = restore.metadata;
     const isDeleted = deletionTimestamp !== undefined;
     const name = { namespace, name: restore.spec.clusterRef.name };
     const found = await observeCluster(context, name, namespace, { signal, mustBeSure: isDeleted });
@@ -44,13 +46,10 @@ export function createRestoreReconcile(context: KindContext): Reconcile {
     const needsFinalizer = isDeleted
       ? holdsData && found.object !== null && !found.isBeingDeleted
       : !isOver;
-    const hasFinalizer = finalizers.includes(RESTORE_FINALIZER);
-    // Kubernetes refuses a new finalizer on an object that is being deleted.
-    const mustAdd = needsFinalizer && !hasFinalizer && !isDeleted;
-    const mustRemove = !needsFinalizer && hasFinalizer;
-    if (mustAdd || mustRemove) {
-      await setFinalizer(context, restore, needsFinalizer, signal);
-      return { outcome: 'finalizer changed' };
+    const change = metadataChange(restore, found.object, needsFinalizer);
+    if (change !== null) {
+      await patchMetadata(context, restore, change, signal);
+      return { outcome: 'metadata changed' };
     }
     if (isOver && !isDeleted) await store(context, restore, null, signal);
     if (!needsFinalizer) return { outcome: 'finished' };
@@ -128,17 +127,30 @@ async function call(
   }
 }
 
-async function setFinalizer(
+function metadataChange(
+  restore: Stored,
+  cluster: KubeObject | null,
+  needsFinalizer: boolean,
+): object | null {
+  const origin = missingOrigin(restore, cluster);
+  if (origin !== null) return { annotations: { [ORIGIN_ANNOTATION]: origin } };
+  const { finalizers = [], deletionTimestamp } = restore.metadata;
+  if (finalizers.includes(RESTORE_FINALIZER) === needsFinalizer) return null;
+  if (!needsFinalizer) return { finalizers: finalizers.filter((it) => it !== RESTORE_FINALIZER) };
+  // Kubernetes refuses a new finalizer on an object that is being deleted.
+  return deletionTimestamp === undefined
+    ? { finalizers: [...finalizers, RESTORE_FINALIZER] }
+    : null;
+}
+
+async function patchMetadata(
   { client }: KindContext,
   { metadata }: Stored,
-  needsFinalizer: boolean,
+  change: object,
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace = 'default', uid, resourceVersion } = metadata;
-  const others = (metadata.finalizers ?? []).filter((it) => it !== RESTORE_FINALIZER);
-  const value = {
-    metadata: { finalizers: needsFinalizer ? [...others, RESTORE_FINALIZER] : others },
-  };
+  const value = { metadata: change };
   const options = { signal, fieldManager: FIELD_MANAGER, preconditions: { uid, resourceVersion } };
   await client.patch(RESTORES, { name, namespace }, { type: 'merge', value }, options);
 }
