@@ -386,6 +386,19 @@ spec:
                 id:
                   type: string
                   description: ID of the backup in the store. It is set once the backup is complete.
+                adopted:
+                  type: object
+                  required:
+                    - uid
+                    - home
+                  description: Set if this object was created again, as by Velero. It takes no backup.
+                  properties:
+                    uid:
+                      type: string
+                      description: UID of the Backup object that took the backup.
+                    home:
+                      type: string
+                      description: UID of the Namespace in which this object adopted it.
                 donor:
                   type: string
                   description: The member that the data is from.
@@ -528,6 +541,7 @@ spec:
                         - verify
                         - delete
                         - retain
+                        - find
                       type: string
                       description: What the Job does.
                     request:
@@ -551,6 +565,7 @@ spec:
                         - verify
                         - delete
                         - retain
+                        - find
                       type: string
                       description: What the Job does.
                     failures:

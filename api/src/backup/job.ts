@@ -76,6 +76,8 @@ const taskSchema = Type.Union([
     id: backupIdSchema,
     isSnapshot: Type.Optional(flag),
   }),
+  /** Reports the backup whose owner has this UID. `id` is its ID, if that is known. */
+  Type.Object({ kind: Type.Literal('find'), uid: text, id: Type.Optional(text) }),
   Type.Object({ kind: Type.Literal('retain'), ...upkeepSchema.properties }),
   Type.Object({
     kind: Type.Literal('delete'),

@@ -73,7 +73,7 @@ const text = (description: string) => Type.String({ description });
 const optionalText = (description: string) => Type.Optional(text(description));
 const optionalCount = (description: string) => Type.Optional(Type.Integer({ description }));
 
-const taskSchema = Type.Enum(['backup', 'verify', 'delete', 'retain'], {
+const taskSchema = Type.Enum(['backup', 'verify', 'delete', 'retain', 'find'], {
   type: 'string',
   description: 'What the Job does.',
 });
@@ -103,6 +103,15 @@ const statusSchema = Type.Object(
     pod: Type.Optional(Type.Unsafe<DeletionPod>(withoutRules(deletionPodSchema))),
     timeline: optionalText('ID of the cluster history that the backup belongs to.'),
     id: optionalText('ID of the backup in the store. It is set once the backup is complete.'),
+    adopted: Type.Optional(
+      Type.Object(
+        {
+          uid: text('UID of the Backup object that took the backup.'),
+          home: text('UID of the Namespace in which this object adopted it.'),
+        },
+        { description: 'Set if this object was created again, as by Velero. It takes no backup.' },
+      ),
+    ),
     donor: optionalText('The member that the data is from.'),
     snapshot: Type.Optional(
       Type.Object(
@@ -209,9 +218,47 @@ export const backupSchema = Type.Object(
   { ...closed, description: "One full backup of a MysqlCluster, in the cluster's store." },
 );
 
+/** The JSON in the annotation `radondb.com/origin` of a Backup. */
+export const backupOriginSchema = Type.Object({
+  name: Type.String(),
+  namespace: Type.String(),
+  cluster: Type.String(),
+  uid: Type.String(),
+  /** The UID of the Namespace. */
+  home: Type.String(),
+  /** Identifies the store. */
+  location: Type.Optional(Type.String()),
+  result: Type.Pick(statusSchema, [
+    'timeline',
+    'id',
+    'donor',
+    'snapshot',
+    'mysqlVersion',
+    'startedAt',
+    'consistentAt',
+    'completedAt',
+    'bytes',
+    'failure',
+    'verification',
+  ]),
+});
+
+export type BackupOrigin = Static<typeof backupOriginSchema>;
 export type Backup = Static<typeof backupSchema>;
 export type BackupStatus = Static<typeof statusSchema>;
 export type BackupTask = Static<typeof taskSchema>;
+
+export const NOT_ADOPTED = 'NotAdopted';
+
+/** It was created again or copied, and has no access to the data of its predecessor. */
+export function isNotAdopted({ status }: Backup): boolean {
+  return status?.failure?.reason === NOT_ADOPTED;
+}
+
+/** Orders Backups by age. One that was created again keeps the place of its predecessor. */
+export function backupTimeOf({ metadata, status }: Backup): string {
+  return (status?.adopted && status.startedAt) ?? metadata.creationTimestamp ?? '';
+}
 
 /** The end of a generated Backup name: `2026-03-14T02:00:00.000Z` gives `20260314-020000`. */
 export function timeInName(time: { toISOString(): string }): string {

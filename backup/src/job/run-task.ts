@@ -12,6 +12,7 @@ import { killServersOf, type Workplace } from '@radondb/mysql/server';
 import { codeOf, type EventLog } from '@radondb/runtime';
 import { requireOwnHistory } from './check-history.ts';
 import { deleteBackup } from './delete-backup.ts';
+import { findBackup } from './find-backup.ts';
 import type { BackupSource, Job } from './job.ts';
 import { KEPT_NAMES } from './kept-copy.ts';
 import { retain } from './retain.ts';
@@ -39,6 +40,7 @@ export async function runTask(
   { pod, log, result }: { pod: JobPod; log: EventLog; result: JobResult },
 ): Promise<void> {
   if (task.kind === 'delete') return await deleteBackup(job, task.id, task.timelineEnded === true);
+  if (task.kind === 'find') return await reportFound(job, task, result);
   if (task.kind === 'retain') {
     result.retention = await retain(job, task);
     return;
@@ -88,6 +90,17 @@ export async function runTask(
   const ids = [...(policy?.keepers[keeper] ?? []), manifest.id];
   const after = policy && { policy: { ...policy, keepers: { ...policy.keepers, [keeper]: ids } } };
   result.retention = await retain(job, { ...task, ...after }, result.retention);
+}
+
+async function reportFound(
+  job: Job,
+  task: Extract<JobTask, { kind: 'find' }>,
+  result: JobResult,
+): Promise<void> {
+  const { manifest, failure } = await findBackup(job, task);
+  result.backup = summaryOf(manifest);
+  if (failure !== null)
+    result.verification = { outcome: 'Failed', message: failure, at: new Date().toISOString() };
 }
 
 function summaryOf(manifest: BackupManifest): NonNullable<JobResult['backup']> {

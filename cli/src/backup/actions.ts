@@ -5,6 +5,7 @@ import {
   BACKUP_FINALIZER,
   BACKUP_KIND,
   type Backup,
+  isNotAdopted,
   timeInName,
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1';
@@ -103,6 +104,10 @@ export async function deleteBackup(call: Call, name: string): Promise<string> {
   const { client, namespace } = access;
   const found = await findBackup(access, name);
   if (found === null) throw noSuchBackup(access, name);
+  if (isNotAdopted(found)) {
+    await client.delete(BACKUPS, { namespace, name }, access.call);
+    return `${name}: deleted. It had not adopted any data, so the store is unchanged.`;
+  }
   await mergePatch(access, BACKUPS, name, { spec: { reclaimPolicy: 'Delete' } });
   // Without the finalizer, the object would go and leave its data in the store.
   const isHeld = ({ metadata }: Backup) => metadata.finalizers?.includes(BACKUP_FINALIZER) === true;

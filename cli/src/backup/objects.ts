@@ -1,5 +1,5 @@
 /** Backups as the API server has them. */
-import type { Backup } from '@radondb/api/v1';
+import { type Backup, backupTimeOf } from '@radondb/api/v1';
 import { NotFoundError } from '@radondb/box';
 import { isNotFound } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
@@ -19,10 +19,9 @@ export async function findBackup(access: KubeAccess, name: string): Promise<Back
 /** Oldest first. The cluster itself may have been deleted. */
 export async function listBackups(access: KubeAccess, cluster?: string): Promise<Backup[]> {
   const all = await listAll(access, BACKUPS, { namespace: access.namespace });
-  const created = ({ metadata }: Backup): string => metadata.creationTimestamp ?? '';
   return (all as unknown as Backup[])
     .filter(({ spec }) => cluster === undefined || spec.clusterRef.name === cluster)
-    .toSorted((a, b) => created(a).localeCompare(created(b)));
+    .toSorted((a, b) => backupTimeOf(a).localeCompare(backupTimeOf(b)));
 }
 
 export function noSuchBackup({ namespace, command, place }: KubeAccess, name: string): Error {

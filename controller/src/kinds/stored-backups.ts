@@ -6,9 +6,12 @@ import {
   type Backup,
   type BackupStoreSpec,
   type BackupTask,
+  backupTimeOf,
+  isNotAdopted,
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1';
 import { changedBeyondStatus, type KubeObject, keyOf, type Store } from '@radondb/kube';
+import { lacksStatus, ORIGIN_ANNOTATION } from './returned.ts';
 
 /** The API server has checked the schema, which is all that a Backup needs to be valid. */
 export type StoredBackup = Backup & KubeObject;
@@ -32,12 +35,13 @@ export function changedBeyondProgress(now: KubeObject, old: KubeObject): boolean
   return changedBeyondStatus(now, old) || !isDeepStrictEqual(rest(now), rest(old));
 }
 
-/** Oldest first. */
+/** Oldest first. A Backup that was created again counts only once it has adopted its data. */
 export function backupsOf(store: Store<KubeObject>, clusterKey: string): readonly StoredBackup[] {
-  const order = ({ metadata }: KubeObject): string =>
-    `${metadata.creationTimestamp} ${metadata.name}`;
+  const order = (it: StoredBackup): string => `${backupTimeOf(it)} ${it.metadata.name}`;
+  const counts = (it: StoredBackup): boolean =>
+    lacksStatus(it) ? !it.metadata.annotations?.[ORIGIN_ANNOTATION] : !isNotAdopted(it);
   const all = store.byIndex('cluster', clusterKey) as readonly StoredBackup[];
-  return all.toSorted((a, b) => (order(a) < order(b) ? -1 : 1));
+  return all.filter(counts).toSorted((a, b) => (order(a) < order(b) ? -1 : 1));
 }
 
 /** Whether it is stored, has not failed its verification, and is not being deleted. */
@@ -65,7 +69,8 @@ export function isSamePlace(one: Place | undefined, other: Place | undefined): b
 /** The task that is still to be done, whether or not its Job runs. */
 export function taskOf({ metadata, spec, status = {} }: StoredBackup): BackupTask | null {
   if (metadata.deletionTimestamp !== undefined) return 'delete';
-  if (status.id === undefined) return status.failure === undefined ? 'backup' : null;
+  if (status.id === undefined && status.failure !== undefined) return null;
+  if (status.id === undefined) return status.adopted === undefined ? 'backup' : 'find';
   const request = metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
   const { verification } = status;
   if (request !== '' && request !== verification?.request) return 'verify';

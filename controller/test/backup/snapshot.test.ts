@@ -16,7 +16,7 @@ import { silent } from '../../../kube/test/support/builders.ts';
 import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
 import { registerBackupMetrics } from '../../src/kinds/backup/metrics.ts';
 import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
-import { BackupWorld, named } from './world.ts';
+import { BackupWorld, named, withOrigin } from './world.ts';
 
 const SNAPSHOT = { snapshot: {}, verify: false };
 const MINUTE = 60_000;
@@ -279,6 +279,31 @@ describe('a Backup with spec.snapshot', () => {
     await world.patch(BACKUP_SCHEDULES, named('s'), { spec: { snapshot: {} } });
     await after(world, 25 * 60 * MINUTE);
     assert.equal(world.job('b').request.task.policy.schedules[0].last, 30);
+  });
+
+  it('adopts its snapshot when it returns without its status, unless it is a copy', async () => {
+    await using world = await aWorld();
+    await world.addBackup('b', SNAPSHOT);
+    const running = world.backup('b');
+    await complete(world, 'b');
+    const name = nameOf(world, 'b');
+    const saved = { ...world.backup('b'), spec: { ...running.spec, reclaimPolicy: 'Delete' } };
+    const after = async (backup) => {
+      await world.recreate(backup);
+      const owners = (await world.all(SNAPSHOTS)).map((it) => it.metadata.ownerReferences.length);
+      return [readyOf(world, 'b').reason, owners, world.job('b')];
+    };
+    assert.deepEqual(await after(running), ['Interrupted', [0], undefined]);
+    assert.deepEqual(await after(withOrigin(saved, { home: 'x' })), ['NotAdopted', [0], undefined]);
+    await world.setStatus(BACKUPS, named('b'), { ...saved.status, failure: null });
+    await world.settle();
+    assert.deepEqual(
+      [readyOf(world, 'b').reason, await world.names(SNAPSHOTS)],
+      ['NotAdopted', [name]],
+    );
+    assert.deepEqual(await after(saved), ['Completed', [1], undefined]);
+    await world.delete(SNAPSHOTS, named(name));
+    assert.deepEqual(await after(saved), ['VerificationFailed', [], undefined]);
   });
 
   it('owns its snapshot unless that is complete and retained', async () => {

@@ -7,6 +7,7 @@ import {
   CONFIG_MAPS,
   JOBS,
   MYSQL_CLUSTERS,
+  NAMESPACES,
   PODS,
 } from '@radondb/kube/resources';
 import { ObjectStore } from '../../../kube/src/reflector/object-store.ts';
@@ -22,6 +23,14 @@ import { aModel } from '../desired/a-model.ts';
 export const STORE = { s3: { bucket: 'backups', credentialsSecret: 'keys' } };
 export const named = (name) => ({ namespace: 'shop', name });
 const signal = new AbortController().signal;
+
+export const ORIGIN = 'radondb.com/origin';
+
+/** The Backup as if it had been exported elsewhere. */
+export function withOrigin({ metadata, ...rest }, changes) {
+  const origin = { ...JSON.parse(metadata.annotations?.[ORIGIN] ?? '{}'), ...changes };
+  return { ...rest, metadata: { ...metadata, annotations: { [ORIGIN]: JSON.stringify(origin) } } };
+}
 
 export class BackupWorld extends World {
   progress = undefined;
@@ -43,6 +52,7 @@ export class BackupWorld extends World {
 
   static async start(backup = {}) {
     const world = new BackupWorld(await aFakeApi());
+    await world.put(NAMESPACES, { name: 'shop' });
     const spec = backup === null ? {} : { backup: { store: STORE, ...backup } };
     await world.put(MYSQL_CLUSTERS, named('demo'), { spec });
     await world.setTimeline('first');
@@ -93,6 +103,22 @@ export class BackupWorld extends World {
       { spec: { clusterRef: { name: 'demo' }, ...spec } },
       labels,
     );
+    await this.settle();
+  }
+
+  /** Removes a Backup and its Jobs, but not its data. */
+  async drop(name) {
+    await this.patch(BACKUPS, named(name), { metadata: { finalizers: [] } });
+    await this.delete(BACKUPS, named(name));
+    for (const job of await this.names(JOBS))
+      if (job.startsWith(`${name}-`)) await this.delete(JOBS, named(job));
+  }
+
+  /** Creates a Backup again as Velero does. */
+  async recreate({ metadata: { name, labels, annotations, finalizers }, spec }) {
+    if (this.backup(name) !== undefined) await this.drop(name);
+    const metadata = { ...named(name), labels, annotations, finalizers };
+    await this.put(BACKUPS, named(name), { metadata, spec });
     await this.settle();
   }
 

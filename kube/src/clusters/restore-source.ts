@@ -43,8 +43,7 @@ export function resolveSource(
   const { backupRef, cluster: named } = from;
   const backup = backupRef && (read(BACKUPS, backupRef.name) as unknown as Backup | undefined);
   if (backupRef !== undefined && backup?.status?.id === undefined) {
-    const state = backup === undefined ? 'does not exist' : 'is not complete';
-    return new SourceError(`Backup ${backupRef.name} ${state}`);
+    return new SourceError(`Backup ${backupRef.name} ${whyUnusable(backup)}`);
   }
   const name = backup?.spec.clusterRef.name ?? named?.name ?? '';
   const namespace = named?.namespace ?? own;
@@ -89,6 +88,12 @@ function unlessForked(
     `The history of ${name} has forked: the store has transactions that the cluster never executed, and lacks its latest ones. To restore the stored history, run "${restoreCommand(timeline)}". To back up the data that the cluster has now, run "${separateCommand(timeline, 'new-timeline')}"`,
     'HistoryForked',
   );
+}
+
+function whyUnusable(backup: Backup | undefined): string {
+  if (backup === undefined) return 'does not exist';
+  const why = backup.status?.failure?.message.replace(/\.$/, '');
+  return why === undefined ? 'is not complete' : `has no data: ${why}`;
 }
 
 /** @throws SourceError if a Secret does not exist */

@@ -4,6 +4,7 @@ import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/
 import { validateBackupSchedule } from '@radondb/api/validate';
 import { isAlreadyExists, isNotFound, type KubeObject, keyOf, unless } from '@radondb/kube';
 import { BACKUP_SCHEDULES, BACKUPS } from '@radondb/kube/resources';
+import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { stamped } from '../stamped.ts';
 import { backupsOf } from '../stored-backups.ts';
 import {
@@ -86,7 +87,8 @@ export async function createBackup(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, labels, spec } = backup;
-  const metadata = { name, namespace: regarding.metadata.namespace ?? 'default', labels };
+  const { namespace = 'default' } = regarding.metadata;
+  const metadata = { name, namespace, labels, annotations: { [ORIGIN_ANNOTATION]: '' } };
   const object = { apiVersion: API_VERSION, kind: BACKUP_KIND, metadata, spec };
   const created = await client
     .create(BACKUPS, object, { signal, fieldManager: FIELD_MANAGER })

@@ -27,6 +27,7 @@ export function withConditions(
 
 const RUNNING = {
   backup: [R.backingUp, 'is taking the backup'],
+  find: [R.adopting, 'is looking for the backup in the store'],
   verify: [R.verifying, 'is verifying the backup'],
   delete: [R.deleting, 'is deleting the backup from the store'],
 } as const;
@@ -50,6 +51,8 @@ function verdictOf({ metadata, spec }: StoredBackup, status: BackupStatus): Verd
   if (retry !== undefined)
     return waiting(R.retrying, `${sentence(retry.message)} Retrying at ${retry.at}.`);
   if (failure !== undefined) return { state: 'stalled', ...failure };
+  if (id === undefined && status.adopted !== undefined)
+    return waiting(R.adopting, 'The backup is looked up in the store next.');
   if (id === undefined) return waiting(R.queued, 'The backup has not started yet.');
   if (verification?.outcome === 'Failed')
     return { state: 'stalled', reason: R.verificationFailed, message: verification.message };

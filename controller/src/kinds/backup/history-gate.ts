@@ -16,7 +16,8 @@ export function whyHistoryUnknown(
 ): Verdict<string> | null {
   const status = cluster?.object.status;
   const archiving = conditionOf(status, ARCHIVING);
-  if (cluster === null || archiving === undefined || task === 'verify') return null;
+  if (cluster === null || archiving === undefined || task === 'verify' || task === 'find')
+    return null;
   if (task === 'delete' && inCurrentTimeline(cluster, [backup]).length === 0) return null;
   const { reason, message } = archiving;
   if (reason === FOREIGN_HISTORY) return { state: 'stalled', reason, message };

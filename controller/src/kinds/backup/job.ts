@@ -107,7 +107,7 @@ function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V
     storeAccess(request.store),
     ...(server ? [serverVolumes(request, server, claimName ?? claimNameOf(backup))] : []),
   ];
-  const resources = resourcesOf(cluster, request.task.kind !== 'delete');
+  const resources = resourcesOf(cluster, !['delete', 'find'].includes(request.task.kind));
   const initResources = resources.limits?.['cpu'] === undefined ? undefined : resources;
   const container: V1Container = {
     name: JOB_CONTAINER,

@@ -12,6 +12,7 @@ import {
   CONFIG_MAPS,
   JOBS,
   MYSQL_CLUSTERS,
+  NAMESPACES,
   PERSISTENT_VOLUME_CLAIMS,
   STATEFUL_SETS,
 } from '@radondb/kube/resources';
@@ -54,8 +55,8 @@ export const backupKind: Kind = {
       upkeep(BACKUPS, (it) => (keeperOfObject(it) === KEEPERS.pinned ? clusterKeyOf(it) : '')),
       upkeep(BACKUP_SCHEDULES, clusterKeyOf),
       upkeep(MYSQL_CLUSTERS, ({ metadata }) => keyOf(metadata)),
-      // These trigger nothing, but retention must not be decided before their caches are filled.
-      ...[CONFIG_MAPS, STATEFUL_SETS].map((resource) =>
+      // These trigger nothing, but no decision may be made before their caches are filled.
+      ...[CONFIG_MAPS, NAMESPACES, STATEFUL_SETS].map((resource) =>
         keysFrom({ source: caches.of(resource), keysOf: () => [], isDependent: true }),
       ),
     ];

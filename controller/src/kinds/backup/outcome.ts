@@ -31,7 +31,8 @@ export function outcomeOf(
   result: JobResult,
   nowMs: number,
 ): Outcome {
-  const outcome = outcomeOfTask(before, job, result, nowMs);
+  const found = job.task === 'find' ? outcomeOfFind(before, job, result) : null;
+  const outcome = found ?? outcomeOfTask(before, job, result, nowMs);
   if (job.task === 'backup' && before.snapshot !== undefined) {
     // The next attempt takes another snapshot only if this one was the cause.
     const { snapshot: _snapshot, consistentAt: _at, ...status } = outcome.status;
@@ -43,6 +44,25 @@ export function outcomeOf(
   // The failure of a backup has usually caused that of its retention.
   const isRepeated = job.task === 'backup' && result.backup === undefined;
   return { status, events: isRepeated ? outcome.events : [...outcome.events, ...events] };
+}
+
+/** Null if the store gave no answer. */
+function outcomeOfFind(before: BackupStatus, { request }: Job, result: JobResult): Outcome | null {
+  const { job: _job, progress: _progress, retry: _retry, ...status } = before;
+  const { backup, verification, failure } = result;
+  if (backup !== undefined) {
+    const found = { ...status, ...backup };
+    return verification
+      ? verified(found, { ...verification, request })
+      : { status: found, events: [] };
+  }
+  if (failure === undefined || !isLoss(failure)) return null;
+  const { verification: _earlier, ...lost } = status;
+  return { status: { ...lost, failure }, events: [warning(E.backupFailed, failure.message)] };
+}
+
+function isLoss({ reason }: Failure): boolean {
+  return reason === 'BackupDamaged' || reason === 'BackupNotFound';
 }
 
 function outcomeOfTask(before: BackupStatus, job: Job, result: JobResult, nowMs: number): Outcome {
@@ -75,15 +95,14 @@ function outcomeOfTask(before: BackupStatus, job: Job, result: JobResult, nowMs:
     const events = [warning(E.backupFailed, failure.message)];
     return { status: { ...status, failure, completedAt: now }, events };
   }
-  const isDamaged = failure.reason === 'BackupDamaged' || failure.reason === 'BackupNotFound';
-  const outcome = isDamaged ? 'Failed' : 'Incomplete';
+  const outcome = isLoss(failure) ? 'Failed' : 'Incomplete';
   return verified(status, { outcome, message: failure.message, at: now, request });
 }
 
-/** A deletion is retried for ever: the user can fix the store or set `reclaimPolicy: Retain`. */
+/** A deletion and an adoption are retried for ever, because the user can fix the store. */
 function isRetried(task: BackupTask, { reason }: Failure, failures: number): boolean {
   const isPermanent = (JOB_FAILURE_REASONS as Readonly<Record<string, boolean>>)[reason] === true;
-  return task === 'delete' || (!isPermanent && failures < ATTEMPTS);
+  return task === 'delete' || task === 'find' || (!isPermanent && failures < ATTEMPTS);
 }
 
 /** A Job reports what retention has done even if its backup fails. */

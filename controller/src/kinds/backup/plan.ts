@@ -9,6 +9,7 @@ import { readQuantity } from '@radondb/api';
 import type { JobResult, JobTask } from '@radondb/api/backup';
 import {
   BACKUP_FINALIZER,
+  type BackupOrigin,
   type BackupStatus,
   type BackupTask,
   credentialsSecretOf,
@@ -28,6 +29,7 @@ import { withConditions } from './conditions.ts';
 import { whyHistoryUnknown } from './history-gate.ts';
 import { type JobInput, jobNameOf } from './job.ts';
 import type { JobRun } from './job-run.ts';
+import { readOrigin } from './origin.ts';
 import { type BackupEvent, outcomeOf } from './outcome.ts';
 import { inCurrentTimeline } from './protection.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
@@ -44,6 +46,8 @@ export interface BackupObservation {
   readonly cluster: SourceCluster | null;
   /** The state of the Job in `status.job`. */
   readonly run: JobRun;
+  /** See `Home.uid`. Undefined until the Namespace is in the cache. */
+  readonly home: string | undefined;
   /** No Job can be created in a namespace that is being deleted. */
   readonly isNamespaceDeleted: boolean;
 }
@@ -51,6 +55,7 @@ export interface BackupObservation {
 export type BackupPlan =
   | { readonly do: 'nothing' }
   | { readonly do: 'set-finalizer'; readonly present: boolean }
+  | { readonly do: 'set-origin'; readonly origin: BackupOrigin }
   | { readonly do: 'create-job'; readonly job: Pick<JobInput, 'name' | 'request'> }
   | {
       readonly do: 'write-status';
@@ -197,7 +202,7 @@ function copiesData(backup: StoredBackup, task: BackupTask): boolean {
 function whyWait(seen: BackupObservation, task: BackupTask): Verdict<string> | null {
   const { backup, backups, cluster, nowMs } = seen;
   const { name } = backup.spec.clusterRef;
-  if (task === 'verify' && cluster === null) return whyNoStore(name, cluster);
+  if ((task === 'verify' || task === 'find') && cluster === null) return whyNoStore(name, cluster);
   if (task === 'backup') {
     const why = whyNoStore(name, cluster) ?? (cluster && whyNotAvailable(cluster, nowMs));
     if (why !== null) return why;
@@ -228,6 +233,11 @@ function requestOf(seen: BackupObservation, task: BackupTask): JobInput['request
   return { store, timeline, task: jobTask };
 }
 
+function findTask(backup: StoredBackup): JobTask {
+  const id = readOrigin(backup)?.result.id;
+  return { kind: 'find', uid: backup.status?.adopted?.uid ?? '', ...(id && { id }) };
+}
+
 function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
   const { backup, cluster } = seen;
   const { metadata, status: { id = '' } = {} } = backup;
@@ -235,6 +245,7 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
     const timelineEnded = cluster === null || inCurrentTimeline(cluster, [backup]).length === 0;
     return { kind: task, id, timelineEnded };
   }
+  if (task === 'find') return cluster && findTask(backup);
   if (task === 'verify')
     return cluster && { kind: task, id, ...(isSnapshot(backup) && { isSnapshot: true }) };
   const settings = cluster?.spec.backup;

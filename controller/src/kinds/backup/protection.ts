@@ -13,6 +13,7 @@ import {
   isUnfinished,
   isUsable,
   type StoredBackup,
+  taskOf,
 } from '../stored-backups.ts';
 import { type ConditionDraft, sentence } from './conditions.ts';
 import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
@@ -94,7 +95,8 @@ export function automaticBackupReason(
   const { spec, object } = cluster;
   if (spec.backup === undefined || spec.backup.automatic === false || spec.paused) return null;
   const isRunning = backups.some((it) => isUnfinished(it) && !isSnapshot(it));
-  if (isRunning || whyNotAvailable(cluster, nowMs) !== null) return null;
+  const isAdopting = backups.some((it) => taskOf(it) === 'find' && !it.status?.retry);
+  if (isRunning || isAdopting || whyNotAvailable(cluster, nowMs) !== null) return null;
   const current = currentBackups(cluster, backups);
   const failed = current.slice(current.findLastIndex((it) => it.status?.id !== undefined) + 1);
   const failedAtMs = Date.parse(failed.at(-1)?.status?.completedAt ?? '');

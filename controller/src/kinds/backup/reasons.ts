@@ -1,3 +1,5 @@
+import { NOT_ADOPTED } from '@radondb/api/v1';
+
 /** Conditions, reasons and events of backups. A failed Backup has one of `JOB_FAILURE_REASONS`. */
 export const BACKUP_CONDITIONS = Object.freeze({
   /** Of a Backup. */
@@ -13,6 +15,8 @@ export const BACKUP_REASONS = Object.freeze({
   invalidSpec: 'InvalidSpec',
   queued: 'Queued',
   backingUp: 'BackingUp',
+  adopting: 'Adopting',
+  notAdopted: NOT_ADOPTED,
   verifying: 'Verifying',
   deleting: 'Deleting',
   retrying: 'Retrying',

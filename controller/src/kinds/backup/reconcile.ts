@@ -17,7 +17,9 @@ import { objectKey } from '@radondb/kube/clusters';
 import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { agentImageFor } from '../cluster/agent-image.ts';
 import type { KindContext } from '../kind.ts';
+import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { backupsOf, clusterKeyOf, isSnapshot, type StoredBackup } from '../stored-backups.ts';
+import { planAdoption } from './adoption.ts';
 import { maintainClaim, usesVolume } from './claim.ts';
 import { backupJob, jobNameOf } from './job.ts';
 import { type fetchProgress, type JobRun, jobRunOf } from './job-run.ts';
@@ -47,37 +49,42 @@ export function createBackupReconcile(deps: BackupDeps): Reconcile {
     await deleteEndedJobs(deps, backup, signal);
     const observed = await observe(deps, backup, signal);
     const write = { signal, fieldManager: FIELD_MANAGER };
-    const shared = await maintainSharedClaim(deps, observed, write);
-    const seen = shared ?? (await maintainClaim(deps, observed, write));
-    const plan = await withSnapshot({ ...deps, ...write }, seen, planBackup(seen));
+    const adoption = planAdoption(observed);
+    const { plan, claimName } = adoption
+      ? { plan: adoption }
+      : await prepare(deps, observed, write);
+    const patchMetadata = async (metadata: object): Promise<void> => {
+      const { uid, resourceVersion } = backup.metadata;
+      const patch = { type: 'merge', value: { metadata } } as const;
+      const options = { ...write, preconditions: { uid, resourceVersion } };
+      await client.patch(BACKUPS, backup.metadata, patch, options).catch(unless(isNotFound));
+    };
     const again = { requeueAfterMs: Math.max(POLL_MS, deps.jobCount() * MS_PER_JOB) };
     switch (plan.do) {
       case 'nothing':
         return { outcome: 'being deleted' };
-      case 'set-finalizer': {
-        const { uid, resourceVersion, finalizers: all = [] } = backup.metadata;
-        const others = all.filter((name) => name !== BACKUP_FINALIZER);
-        const finalizers = plan.present ? [...others, BACKUP_FINALIZER] : others;
-        const patch = { type: 'merge', value: { metadata: { finalizers } } } as const;
-        const options = { ...write, preconditions: { uid, resourceVersion } };
-        await client.patch(BACKUPS, backup.metadata, patch, options).catch(unless(isNotFound));
+      case 'set-origin':
+        await patchMetadata({ annotations: { [ORIGIN_ANNOTATION]: JSON.stringify(plan.origin) } });
         return { outcome: plan.do };
-      }
+      case 'set-finalizer':
+        await patchMetadata({ finalizers: finalizersOf(backup, plan.present) });
+        return { outcome: plan.do };
       case 'create-job': {
         const operator = { ...deps.operator, agentImage: agentImageOf(deps, backup) };
         const job = backupJob({
           ...plan.job,
           backup,
-          cluster: seen.cluster,
+          cluster: observed.cluster,
           operator,
-          claimName: shared?.claimName,
+          claimName,
         });
         await client.create(JOBS, job, write).catch(unless(isAlreadyExists));
         return { outcome: plan.do, ...again };
       }
       case 'write-status':
         await writeStatus(client, BACKUPS, backup, plan.status, signal);
-        await deleteAbandonedSnapshot({ client, signal }, backup, plan.status);
+        if (adoption === null)
+          await deleteAbandonedSnapshot({ client, signal }, backup, plan.status);
         for (const event of plan.events)
           deps.events.record({ regarding: backup, action: 'Reconcile', ...event });
         if (!plan.isSettled) return { outcome: 'in progress', ...again };
@@ -88,6 +95,23 @@ export function createBackupReconcile(deps: BackupDeps): Reconcile {
         };
     }
   };
+}
+
+function finalizersOf({ metadata }: StoredBackup, withOurs: boolean): readonly string[] {
+  const others = (metadata.finalizers ?? []).filter((name) => name !== BACKUP_FINALIZER);
+  return withOurs ? [...others, BACKUP_FINALIZER] : others;
+}
+
+/** Maintains the claim and the snapshot, and plans the next step. */
+async function prepare(
+  deps: BackupDeps,
+  observed: BackupObservation,
+  write: { readonly signal: AbortSignal; readonly fieldManager: string },
+) {
+  const shared = await maintainSharedClaim(deps, observed, write);
+  const seen = shared ?? (await maintainClaim(deps, observed, write));
+  const plan = await withSnapshot({ ...deps, ...write }, seen, planBackup(seen));
+  return { plan, claimName: shared?.claimName };
 }
 
 async function observe(
@@ -104,6 +128,7 @@ async function observe(
     backups: backupsOf(deps.backups, clusterKey),
     schedules: deps.schedules.byIndex('cluster', clusterKey),
     cluster: readSourceCluster(deps.read, clusterKey),
+    home: namespace && [namespace.metadata.uid, deps.operator.localCopy].filter(Boolean).join('+'),
     isNamespaceDeleted: namespace?.metadata.deletionTimestamp !== undefined,
   };
 }

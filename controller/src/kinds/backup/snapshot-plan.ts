@@ -52,7 +52,7 @@ export function planSnapshot(seen: SnapshotObservation): SnapshotStep | null {
   if (!isSnapshot(backup) || task === 'delete' || run.state === 'running' || run.state === 'ended')
     return null;
   if (status.id !== undefined) return followSnapshot(seen);
-  if (task === null) return null;
+  if (task !== 'backup') return null;
   if (status.snapshot === undefined) {
     const isLater = Date.parse(status.retry?.at ?? '') > nowMs;
     const why =

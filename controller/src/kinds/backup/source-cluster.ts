@@ -2,6 +2,7 @@
 import {
   applyDefaults,
   CLUSTER_CONFIG_FILE,
+  type ClusterConfig,
   CONDITION_REASONS,
   type CompleteMysqlClusterSpec,
   type Condition,
@@ -29,6 +30,8 @@ export interface SourceCluster {
   readonly timeline: string | undefined;
   /** See `BackupConfig`. */
   readonly replaces?: string | undefined;
+  /** The UID of the home in its ConfigMap. A copied ConfigMap still has that of the original. */
+  readonly home?: string | undefined;
 }
 
 const checkBackupSpec = makeChecker(clusterBackupSchema);
@@ -42,10 +45,13 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
   const { backup, ...asked } = applyDefaults(object).spec;
   const spec = { ...asked, mysql: { ...asked.mysql, ...serverDuringUpgrade(object) } };
   const isValid = backup !== undefined && checkBackupSpec(backup).length === 0;
+  const config = configOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) }));
   return {
     object,
     spec: isValid ? { ...spec, backup } : spec,
-    ...timelineOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) })),
+    timeline: config?.clusterId,
+    replaces: config?.backup?.replaces,
+    home: config?.home?.uid,
   };
 }
 
@@ -57,15 +63,12 @@ function serverDuringUpgrade({ status }: MysqlCluster): Partial<CompleteMysqlClu
   return { version, image: version === upgrade.from ? upgrade.fromImage : upgrade.toImage };
 }
 
-function timelineOf(
-  configMap: KubeObject | undefined,
-): Pick<SourceCluster, 'timeline' | 'replaces'> {
+function configOf(configMap: KubeObject | undefined): ClusterConfig | undefined {
   try {
     const text = String(recordOf(configMap?.['data'])[CLUSTER_CONFIG_FILE]);
-    const { clusterId, backup } = parseClusterConfig(JSON.parse(text));
-    return { timeline: clusterId, replaces: backup?.replaces };
+    return parseClusterConfig(JSON.parse(text));
   } catch {
-    return { timeline: undefined };
+    return undefined;
   }
 }
 
