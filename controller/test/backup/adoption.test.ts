@@ -206,3 +206,17 @@ describe('a Backup that returns without its status', () => {
     assert.deepEqual(Object.values(world.job('next').request.task.policy.keepers), [ids]);
   });
 });
+
+it("a copy starts no Job in the original's store", async () => {
+  await using world = await BackupWorld.start();
+  const flags = { isCopy: true, isIndependent: true, replaces: false };
+  const separation = { ...flags, formerNamespaces: ['shop'], formerIds: ['first'], peers: [] };
+  await setConfig(world, { separation: { ...separation, stores: ['backups/shop'] } });
+  await world.maintain();
+  await world.addBackup('one');
+  assert.deepEqual([await world.names(), await world.names(JOBS)], [['one'], []]);
+  assert.equal(readyOf(world), 'False StoreOfOriginal');
+  await setConfig(world, { separation: { ...separation, stores: [] } });
+  await world.settle();
+  assert.equal(readyOf(world), 'False BackingUp');
+});

@@ -11,11 +11,13 @@ import {
   makeChecker,
   parseClusterConfig,
   recordOf,
+  SEPARATION_REASONS,
 } from '@radondb/api';
 import { clusterBackupSchema, MYSQL_VERSIONS } from '@radondb/api/v1';
 import { type KubeObject, nameOfKey } from '@radondb/kube';
 import { CONFIG_MAPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { Verdict } from '../accounts/verdict.ts';
+import { isStoreOfOriginal } from '../cluster/copy/suspended.ts';
 import type { ReadObject } from '../cluster/observe.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 
@@ -24,8 +26,10 @@ const MAX_RESTART_WAIT_MS = 15 * 60_000;
 
 export interface SourceCluster {
   readonly object: MysqlCluster;
-  /** `backup` is undefined unless it is valid. */
+  /** `backup` is undefined unless it is valid and may be used. */
   readonly spec: CompleteMysqlClusterSpec;
+  /** It is a copy, and `spec.backup` still names the store folder of its original. */
+  readonly sharesStore: boolean;
   /** Undefined until the cluster's ConfigMap exists. */
   readonly timeline: string | undefined;
   /** See `BackupConfig`. */
@@ -46,9 +50,12 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
   const spec = { ...asked, mysql: { ...asked.mysql, ...serverDuringUpgrade(object) } };
   const isValid = backup !== undefined && checkBackupSpec(backup).length === 0;
   const config = configOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) }));
+  const sharesStore =
+    isValid && isStoreOfOriginal(config?.separation, backup.store, name.namespace);
   return {
     object,
-    spec: isValid ? { ...spec, backup } : spec,
+    spec: isValid && !sharesStore ? { ...spec, backup } : spec,
+    sharesStore,
     timeline: config?.clusterId,
     replaces: config?.backup?.replaces,
     home: config?.home?.uid,
@@ -91,6 +98,10 @@ export function whyNoStore(name: string, cluster: SourceCluster | null): Verdict
     return { state: 'waiting', reason: R.clusterNotFound, message };
   }
   if (cluster.spec.backup !== undefined) return null;
+  if (cluster.sharesStore) {
+    const message = `The MysqlCluster ${name} is a copy that still has the store of its original: see its condition Separated.`;
+    return { state: 'stalled', reason: SEPARATION_REASONS.storeOfOriginal, message };
+  }
   const message = `The MysqlCluster ${name} has no backup store: set spec.backup.store.`;
   return { state: 'stalled', reason: R.notConfigured, message };
 }
