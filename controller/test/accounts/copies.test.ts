@@ -111,6 +111,8 @@ for (const [resource, reconcile] of [
     assert.equal((await world[reconcile]('other/web')).outcome, 'RefersToOriginal');
     await world.delete(resource, named('web'));
     assert.equal((await world[reconcile]('other/web')).outcome, 'RefersToOriginal');
-    assert.deepEqual(world.asked, []);
+    await world.delete(resource, named('web', 'other'));
+    await world[reconcile]('other/web');
+    assert.deepEqual([world.asked, world.read(resource, named('web', 'other'))], [[], undefined]);
     assert.equal((await world[reconcile]('other/new')).outcome, 'InForce');
   });

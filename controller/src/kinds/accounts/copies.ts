@@ -33,10 +33,10 @@ export function originalVerdict(
   resource: Resource,
   object: KubeObject,
 ): Verdict | null {
-  const { name, namespace = 'default', finalizers, deletionTimestamp } = object.metadata;
+  const { name, namespace = 'default', finalizers } = object.metadata;
   const reference = recordOf(recordOf(object['spec'])['clusterRef']);
   const [cluster, home] = [String(reference['name']), String(reference['namespace'] ?? namespace)];
-  if (home === namespace || deletionTimestamp !== undefined || isInEffect(object)) return null;
+  if (home === namespace || isInEffect(object)) return null;
   const reason = stalledReason(object);
   const isCopied =
     finalizers?.includes(FINALIZER) === true &&

@@ -124,7 +124,9 @@ class Run {
   async run(): Promise<ReconcileResult> {
     const copied = originalVerdict(this.#deps.read, this.#kind.resource, this.#object);
     if (copied !== null) {
-      await this.#writeStatus(copied, null);
+      if (this.#object.metadata.deletionTimestamp === undefined)
+        await this.#writeStatus(copied, null);
+      else await this.#removeFinalizer();
       return { outcome: copied.reason };
     }
     const planned = await this.#kind.plan(this.#object, this.#deps, this.#signal);
