@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { planCopy } from '../../src/kinds/cluster/copy/plan.ts';
 import { describe, it } from 'node:test';
 import {
+  applyDefaults,
   formatSeparationRequest,
   isHeld,
   parseSeparationRequest,
@@ -159,11 +161,33 @@ describe('a copied namespace', () => {
     assert.equal(condition(status, 'PendingRestart'), 'False AllCurrent');
   });
 
-  it('backs up to another prefix without a decision', async () => {
-    const store = { s3: { ...BACKUP.backup.store.s3, prefix: 'rehearsal' } };
-    const copy = (await running(BACKUP)).copy('elsewhere', [CLAIMS], { backup: { store } });
+  it('avoids a store that the original got after the copy, until the user sets another', async () => {
+    const copy = (await running()).copy('elsewhere', [CLAIMS], BACKUP);
+    await converge(copy);
+    assert.equal(copy.config.backup, undefined);
+    copy.spec({ backup: { store: { s3: { prefix: 'rehearsal' } } } });
     await converge(copy);
     assert.equal(copy.config.backup.store.s3.prefix, 'rehearsal');
+  });
+
+  it('starts empty and without the other site if Velero restored no claims', async () => {
+    const copy = (await running(SITES)).copy('staging', [SECRETS]);
+    copy.edit(SECRETS, 'demo-credentials', {
+      metadata: { labels: { 'velero.io/restore-name': 'nightly' } },
+      data: { 'replicas-host': btoa('demo-replicas.live.svc') },
+    });
+    assert.deepEqual((await converge(copy)).status.copy, { formerNamespaces: ['live'] });
+    assert.equal(copy.config.sites, undefined);
+  });
+
+  it('does not start from an unsound volume while there is a sound one', async () => {
+    const copy = (await running()).copy('staging');
+    copy.volumes['demo-0'].problem = 'it was being rewound';
+    delete copy.volumes['demo-1'];
+    await converge(copy);
+    ask(copy, 'separate', `${copy.config.clusterId}/new-timeline/demo-0`);
+    await converge(copy);
+    assert.equal(copy.separated(), 'False CopyVolumesUnusable');
   });
 
   it('waits for a decision if it has another site', async () => {
@@ -180,6 +204,9 @@ describe('a copied namespace', () => {
     delete copy.volumes['demo-1'];
     await converge(copy);
     assert.equal(copy.config.separation.step, 'compare');
+    assert.doesNotMatch(JSON.stringify(copy.cluster.status), /--from/);
+    copy.nowMs += 600_000;
+    await reconcileOnce(copy);
     copy.follow('demo-2');
     await reconcileOnce(copy);
     assert.equal(copy.config.recovery.member, 'demo-2');
@@ -230,6 +257,24 @@ describe('a cluster at home', () => {
     assert.deepEqual([restarts(world), world.config.separation], [[], undefined]);
   });
 
+  it('starts no new timeline that could not finish, or would end other work', async () => {
+    const world = await running();
+    ask(world, 'separate', `${world.config.clusterId}/new-timeline`);
+    const containerStatuses = [{ name: 'mysql', lastState: { terminated: { exitCode: 78, message: 'foreign' } }, state: { running: {} } }];
+    world.edit(PODS, 'demo-2', { status: { containerStatuses } });
+    const seen = await world.observe();
+    const status = { ...seen.cluster.status, upgrade: { phase: 'Held' } };
+    const isHeldWith = (change) => planCopy({ ...seen, ...change }, applyDefaults(seen.cluster)).isHeld;
+    const changes = [
+      {},
+      { keepsAgentImage: true },
+      { cluster: { ...seen.cluster, status } },
+      { restores: [{ status: { phase: 'Restored' } }] },
+      { reports: new Map() },
+    ];
+    assert.deepEqual(changes.map(isHeldWith), [true, false, false, false, false]);
+  });
+
   it('starts one new timeline on request, when every voter answers, and keeps its CA', async () => {
     const world = await running(BACKUP);
     world.epoch = 10;
@@ -247,7 +292,9 @@ describe('a cluster at home', () => {
 describe('the choice of a volume', () => {
   const primary = volume(`${A}:1-10`, { primaryEpoch: 4 });
   const unreadable = { problem: 'member.json is damaged', data: null };
+  const empty = { problem: null, data: null };
   const cases = {
+    'nobody if most volumes are empty': [null, primary, empty, empty],
     'the primary among equals': [1, volume(`${A}:1-10`), primary],
     'a replica that was copied later': [1, primary, volume(`${A}:1-12`)],
     'never an unsound replica': [0, primary, { ...volume(`${A}:1-12`), problem: 'errant' }],

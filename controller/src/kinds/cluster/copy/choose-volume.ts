@@ -20,6 +20,8 @@ export function chooseVolume(volumes: Volumes): string | null {
       (it) =>
         it.problem === null && others.every(({ content }) => containsGtids(it.content, content)),
     );
+  // Only a majority is certain to have every acknowledged write (I2).
+  if (all.length * 2 <= volumes.size) return null;
   const [primary] = all;
   // Epochs and GTIDs of different timelines cannot be compared: a restore goes back on purpose.
   const usable = all.filter(({ problem }) => problem === null);

@@ -6,13 +6,17 @@ import {
   type SeparationChoice,
   separateCommand,
 } from '@radondb/api';
+import { storedStatus } from '../status/part.ts';
 import type { ConditionDraft } from '@radondb/api/status';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 import { describeVolumes } from './choose-volume.ts';
 import { restoringPods } from './restoring-pods.ts';
-import type { Step } from './steps.ts';
+import { OLD_AGENT_IMAGE, type Step } from './steps.ts';
 import { withoutSuspended } from './suspended.ts';
+
+/** The command that gives up volumes is not offered during an ordinary start. */
+const PATIENCE_MS = 300_000;
 
 type Verdict = readonly [reason: string, message: string];
 
@@ -60,10 +64,16 @@ function progress(seen: Seen, step: Step): Verdict {
   if (cluster.spec.paused || cluster.spec.replicas === 0)
     return working('This continues when it is neither paused nor hibernated.');
   switch (waitsFor) {
-    case 'members':
+    case 'members': {
+      const waiting = `Waiting for ${voters.filter((it) => !heldVolumes.has(it)).join(', ')} to report their transactions`;
+      if (observation.keepsAgentImage) return working(`${waiting}, but ${OLD_AGENT_IMAGE}.`);
+      const since = storedStatus(observation).conditions?.find(({ type }) => type === SEPARATED);
+      const isLate = observation.nowMs - Date.parse(since?.lastTransitionTime ?? '') > PATIENCE_MS;
+      if (!isLate || heldVolumes.size === 0) return working(`${waiting}.`);
       return working(
-        `Waiting for ${voters.filter((it) => !heldVolumes.has(it)).join(', ')} to report their transactions. If a volume is lost, continue without its writes: ${choose}`,
+        `${waiting}; ${describeVolumes(heldVolumes)}. Only if the other volumes will never come, continue without their writes: ${choose}`,
       );
+    }
     case 'volume':
       return [
         R.volumesUnusable,
@@ -77,7 +87,7 @@ function progress(seen: Seen, step: Step): Verdict {
     case 'choice':
       return [
         R.choiceRequired,
-        `The volumes are a copy of a cluster that has ${cluster.spec.sites ? 'another site' : 'an unfinished migration'}. If the original no longer exists and this cluster takes its place, use --replace in the following command. To open it as a separate cluster, run: ${commandOf(seen, step, 'independent')}`,
+        `The volumes are a copy of a cluster that has ${cluster.spec.sites ? 'another site. If that site still runs, it has later writes: promote it instead of replacing the original' : 'an unfinished migration'}. If the original no longer exists and this cluster takes its place, use --replace in the following command. To open it as a separate cluster, run: ${commandOf(seen, step, 'independent')}`,
       ];
     case undefined:
   }
@@ -94,11 +104,11 @@ function suspension(seen: Seen, step: Step): Verdict | null {
   const { backup, sites } = withoutSuspended(seen.cluster, step.separation).spec;
   const link =
     spec.sites && !sites
-      ? 'This copy does not use spec.sites, which names the other site of the original. Remove that field. '
+      ? 'This copy does not use spec.sites, which names the other site of the original. '
       : '';
   if (!spec.backup || backup) return link ? [R.siteOfOriginal, link.trim()] : null;
   return [
     R.storeOfOriginal,
-    `${link}This cluster is a copy and takes no backups, because spec.backup.store is the store of the original, which may have later writes. If the original still exists, set another bucket or prefix. Only if it is gone and this cluster takes its place, run: ${commandOf(seen, step, 'replace')}`,
+    `${link}This cluster is a copy and takes no backups, because spec.backup.store may be in use by the original, and may have its later writes. If the original still exists, change the bucket or prefix. Only if it is gone and this cluster takes its place, run: ${commandOf(seen, step, 'replace')}`,
   ];
 }

@@ -1,7 +1,9 @@
 /** Finds out whether the objects of a cluster were copied from another place. Pure. */
-import { type ClusterConfig, claimName, MOST_VOTERS, memberNames } from '@radondb/api';
+import { type CompleteMysqlCluster, credentialsSecretName, type Separation, type ClusterConfig, claimName, MOST_VOTERS, memberNames } from '@radondb/api';
+import { storedStatus } from '../status/part.ts';
+import { peerOf } from './suspended.ts';
 import type { KubeObject } from '@radondb/kube';
-import { objectKey } from '@radondb/kube/clusters';
+import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 import { CLUSTER_ID_LABEL } from '../resources/metadata.ts';
 import { folderOf, type Stamp, stampOf } from '../resources/stamp.ts';
@@ -43,4 +45,32 @@ export function originOf(observation: Observation, config: ClusterConfig | null)
     return stamp ? [{ ...stamp, clusterId: claim.metadata.labels?.[CLUSTER_ID_LABEL] }] : [];
   });
   return stamps.some(({ uid }) => uid === home.uid) ? null : (stamps[0] ?? null);
+}
+
+/**
+ * A cluster that Velero has restored into another namespace without its claims is a new one. Its
+ * Secrets and its spec still name the original's addresses and partners.
+ */
+export function withoutVolumes(
+  observation: Observation,
+  cluster: CompleteMysqlCluster | null,
+): Separation | undefined {
+  const { name, namespace: own } = observation.cluster.metadata;
+  const secret = credentialsSecretName(name);
+  const { labels = {} } = observation.objects.get(objectKey('Secret', secret))?.metadata ?? {};
+  const namespace = secretTexts(observation, secret)?.['replicas-host']?.split('.')[1];
+  // The Secret is rewritten at once, possibly before the ConfigMap exists.
+  const [former = namespace] = storedStatus(observation).copy?.formerNamespaces ?? [];
+  if (!('velero.io/restore-name' in labels) || former === undefined || former === own) return undefined;
+  if (voterClaims(observation).length > 0) return undefined;
+  const peer = cluster && peerOf(cluster.spec);
+  return {
+    isCopy: true,
+    formerNamespaces: [former],
+    formerIds: [],
+    stores: [],
+    peers: peer ? [peer] : [],
+    isIndependent: true,
+    replaces: false,
+  };
 }

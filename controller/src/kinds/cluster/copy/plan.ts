@@ -18,7 +18,7 @@ import { firstMembers, readersOf } from '../resources/model-of.ts';
 import { stampOf } from '../resources/stamp.ts';
 import { storedStatus } from '../status/part.ts';
 import { separationConditions } from './describe.ts';
-import { originOf, voterClaims } from './origin.ts';
+import { originOf, voterClaims, withoutVolumes } from './origin.ts';
 import { beginCopy, beginNewTimeline, nextStep, type Step } from './steps.ts';
 import { withoutSuspended } from './suspended.ts';
 
@@ -35,7 +35,7 @@ export interface CopyPlan extends FeaturePlan {
 export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null): CopyPlan {
   const config = readConfig(seen);
   const { step, obstacle } = wanted === null ? {} : decide(seen, wanted, config);
-  const separation = step?.separation ?? (config ?? stampIn(seen))?.separation;
+  const separation = step?.separation ?? (config ? config.separation : (stampIn(seen)?.separation ?? withoutVolumes(seen, wanted)));
   const isHeld = (step?.separation.step ?? 'open') !== 'open';
   const cluster = wanted && separation ? withoutSuspended(wanted, separation) : wanted;
   const visible = cluster && separation ? asSeenByCopy(seen, cluster, separation) : seen;
@@ -100,8 +100,8 @@ function decide(
   const isNew = request?.choice === 'new-timeline' && request.member === undefined;
   if (!isNew || request.clusterId !== config.clusterId || step?.separation.step) return { step };
   const begun = beginNewTimeline(input);
-  const obstacle = `Cannot start the new timeline of ${SEPARATE_ANNOTATION} while a voter does not answer, or the cluster is paused or recovering.`;
-  return begun === null ? { step, obstacle } : { step: begun };
+  if (typeof begun !== 'string') return { step: begun };
+  return { step, obstacle: `Cannot start the new timeline of ${SEPARATE_ANNOTATION}: ${begun}.` };
 }
 
 function withIdentity({ cluster }: Observation, kept: Kept, step: Step): Kept {

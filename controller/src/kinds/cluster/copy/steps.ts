@@ -4,6 +4,9 @@
  */
 
 import { createHash } from 'node:crypto';
+import type { HeldVolume } from '@radondb/api/agent-protocol';
+import { isFinished } from '@radondb/api/status';
+import { storedStatus } from '../status/part.ts';
 import {
   type ClusterConfig,
   type ClusterRecovery,
@@ -22,6 +25,7 @@ import { type Origin, voterClaims } from './origin.ts';
 import { peerOf } from './suspended.ts';
 
 const RECOVERY_ID = 'separation';
+export const OLD_AGENT_IMAGE = 'the cluster keeps an earlier agent image. Configure the operator with an agent image in your registry';
 
 export interface StepInput {
   readonly observation: Observation;
@@ -58,7 +62,8 @@ export function beginCopy(
       isCopy: true,
       formerNamespaces: union(formerNamespaces, [origin?.namespace]),
       formerIds: union([origin?.clusterId], formerIds),
-      stores: union(stores, [origin?.store]),
+      // The manifest may be newer than the claims, and name the store that the original has now.
+      stores: union(stores, origin ? [origin.store, spec.backup && folderOf(spec.backup.store, origin.namespace)] : []),
       peers: union(peers, [peerOf(spec)]),
       isIndependent: true,
       replaces: false,
@@ -66,16 +71,21 @@ export function beginCopy(
   };
 }
 
-/** Null if the members are not in a state in which they can be stopped without risk. */
-export function beginNewTimeline(input: StepInput): Step | null {
+/** Returns a text if the members cannot be stopped without risk. It says why. */
+export function beginNewTimeline(input: StepInput): Step | string {
   const { observation, config, spec } = input;
-  const reports = config.members.map(({ name }) => observation.reports.get(name));
-  if (spec.paused) return null;
-  if (!reports.some((it) => it?.disk?.hasData)) {
-    const hasRefused = failedAgentConditions(observation, config.members).length > 0;
-    return hasRefused ? beginCopy(input, null) : null;
+  const { reports, restores = [], keepsAgentImage } = observation;
+  if (spec.paused) return 'the cluster is paused';
+  if (keepsAgentImage) return OLD_AGENT_IMAGE;
+  const silent = config.members.filter(({ name }) => !reports.get(name));
+  if (silent.length > 0) {
+    const haveRefused = silent.every((it) => failedAgentConditions(observation, [it]).length > 0);
+    const hasData = [...reports.values()].some((it) => it && it.disk?.hasData !== false);
+    return haveRefused && !hasData ? beginCopy(input, null) : `${silent[0]?.name} does not answer`;
   }
-  if (!reports.every(Boolean) || config.recovery !== undefined) return null;
+  if (storedStatus(observation).upgrade) return 'an upgrade of MySQL is in progress';
+  if (config.recovery !== undefined || restores.some(({ status }) => !isFinished(status)))
+    return 'a recovery or a restore has not finished';
   const {
     formerNamespaces = [],
     formerIds = [],
@@ -132,7 +142,9 @@ function compare({ observation, spec, config, request }: StepInput, stay: Step):
   if (!awaited.every((name) => volumes.has(name))) return { ...stay, waitsFor: 'members' };
   const all = [...volumes.values()].flatMap(({ data }) => data ?? []);
   const member = named ?? chooseVolume(volumes) ?? '';
-  const data = volumes.get(member)?.data;
+  const isSound = (it?: HeldVolume): boolean => it?.problem === null && it.data !== null;
+  const chosen = volumes.get(member);
+  const data = isSound(chosen) || ![...volumes.values()].some(isSound) ? chosen?.data : null;
   const isEmpty = !named && [...volumes.values()].every((it) => (it.data ?? it.problem) === null);
   if (!data) return { ...stay, waitsFor: isEmpty ? 'data' : 'volume' };
   const choice = request?.choice === 'new-timeline' ? undefined : request?.choice;
