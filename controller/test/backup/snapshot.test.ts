@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { expiredSnapshots } from '../../src/kinds/backup/snapshot-plan.ts';
 import { describe, it } from 'node:test';
 import { MemberError } from '@radondb/agent-client';
 import { authoritySecretName, tlsSecretName } from '@radondb/api';
@@ -337,4 +338,14 @@ describe('a Backup with spec.snapshot', () => {
     await world.finish(all[1]);
     assert.deepEqual(await world.names(), [all[0], all[2], all[3]]);
   });
+});
+
+it('the last snapshot of a replaced timeline does not expire', () => {
+  const all = ['old', 'old', 'new.1', 'new.2'].map((timeline, id) => ({
+    metadata: { labels: { [SCHEDULE_LABEL]: 's' } },
+    spec: { reclaimPolicy: 'Delete', verify: false },
+    status: { id, timeline, snapshot: {}, consistentAt: '2020-01-01T00:00:00Z' },
+  }));
+  const expired = expiredSnapshots(all, () => ({ spec: { keep: { last: 1 } } }), Date.now());
+  assert.deepEqual(expired, [all[0], all[2]]);
 });

@@ -1,5 +1,6 @@
 /** Reconciles one Backup: observe, plan, and take at most one step. */
 import { isDeepStrictEqual } from 'node:util';
+import { homeOf } from '../cluster/copy/observe.ts';
 import { statefulSetName } from '@radondb/api';
 import { BACKUP_FINALIZER } from '@radondb/api/v1';
 import {
@@ -128,7 +129,7 @@ async function observe(
     backups: backupsOf(deps.backups, clusterKey),
     schedules: deps.schedules.byIndex('cluster', clusterKey),
     cluster: readSourceCluster(deps.read, clusterKey),
-    home: namespace && [namespace.metadata.uid, deps.operator.localCopy].filter(Boolean).join('+'),
+    home: namespace && homeOf(namespace, deps.operator),
     isNamespaceDeleted: namespace?.metadata.deletionTimestamp !== undefined,
   };
 }

@@ -5,6 +5,7 @@
  * what it contains, as `planBackup` decides.
  */
 import { parseDurationMs } from '@radondb/api';
+import { isSameLineage } from '@radondb/api';
 import { idOfSnapshot, type JobFailureReason, type JobTask } from '@radondb/api/backup';
 import {
   type BackupSchedule,
@@ -154,7 +155,11 @@ export function expiredSnapshots(
     const keep = { ...DEFAULT_KEEP, ...schedule.spec.keep };
     // A snapshot that has failed its verification, or may yet fail it, displaces no good one.
     const good = own.filter((it) => isUsable(it) && taskOf(it) === null);
-    const kept = new Set([own, good].flatMap((it) => it.slice(-keep.last)));
+    // A replaced history stays restorable, and this may be its only backup.
+    const ofEachHistory = good.map(({ status }) =>
+      good.findLast((it) => isSameLineage(it.status?.timeline ?? '', status?.timeline ?? '')),
+    );
+    const kept = new Set([...own.slice(-keep.last), ...good.slice(-keep.last), ...ofEachHistory]);
     const sinceMs = nowMs - parseDurationMs(keep.for);
     return own.filter((it) => !kept.has(it) && Date.parse(it.status?.consistentAt ?? '') < sinceMs);
   });

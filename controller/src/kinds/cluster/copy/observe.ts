@@ -16,6 +16,10 @@ interface Readers {
   readonly members: Partial<Pick<MemberClient, 'heldVolume'>>;
 }
 
+export function homeOf(namespace: KubeObject, { localCopy }: Observation['operator']): string {
+  return localCopy ? `${namespace.metadata.uid}+${localCopy}` : namespace.metadata.uid;
+}
+
 export async function observeCopy(
   { read, client, members }: Readers,
   seen: Observation,
@@ -27,8 +31,7 @@ export async function observeCopy(
   // A restored Namespace may not be in the cache yet, and a copy must not start meanwhile.
   if (found === undefined && (config?.home || voterClaims(seen).some(stampOf)))
     found = await client?.get(NAMESPACES, { name: namespace }, { signal });
-  const uid = [found?.metadata.uid, seen.operator.localCopy].filter(Boolean).join('+');
-  const home = found && { home: { namespace, uid } };
+  const home = found && { home: { namespace, uid: homeOf(found, seen.operator) } };
   if (config?.separation?.step !== 'compare') return { ...home };
   const answers = await Promise.all(
     config.members.map(async ({ name }) => {
