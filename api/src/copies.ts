@@ -80,5 +80,6 @@ export const SEPARATION_REASONS = Object.freeze({
   volumesUnusable: 'CopyVolumesUnusable',
   storeOfOriginal: 'StoreOfOriginal',
   siteOfOriginal: 'SiteOfOriginal',
+  wentBack: 'MostVolumesWentBack',
   requestIgnored: 'SeparationNotStarted',
 });

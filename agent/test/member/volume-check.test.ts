@@ -102,13 +102,13 @@ describe('a volume that may have gone back (I14)', () => {
     assert.equal((await VolumeStamps.open({ ...config, clusterId: 'c.1' })).own, 0);
   });
 
-  test('it continues only if all voters are present and no majority is current', () => {
+  test('it continues only if all voters are present and every majority has a current one', () => {
     const judge = (answers: object) =>
       judgeVolume({ member: 'A', stamp: 5 }, new Map(Object.entries(answers)));
     const back = { ...LATER, wentBack: true };
     assert.equal(judge({ B: LATER, C: RUNNING }), 'wait');
     assert.equal(judge({ B: back }), 'wait');
-    assert.equal(judge({ B: back, C: LATER }), 'no-majority-left');
+    assert.equal(judge({ B: back, C: LATER }), 'wait');
     assert.equal(judge({ B: { ...LATER, voters: ['A', 'B'] } }), 'no-majority-left');
   });
 });

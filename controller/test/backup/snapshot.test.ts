@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { expiredSnapshots } from '../../src/kinds/backup/snapshot-plan.ts';
 import { describe, it } from 'node:test';
 import { MemberError } from '@radondb/agent-client';
 import { authoritySecretName, tlsSecretName } from '@radondb/api';
@@ -17,6 +16,7 @@ import { silent } from '../../../kube/test/support/builders.ts';
 import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
 import { registerBackupMetrics } from '../../src/kinds/backup/metrics.ts';
 import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
+import { expiredSnapshots } from '../../src/kinds/backup/snapshot-plan.ts';
 import { BackupWorld, named, withOrigin } from './world.ts';
 
 const SNAPSHOT = { snapshot: {}, verify: false };

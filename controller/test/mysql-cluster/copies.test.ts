@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { planCopy } from '../../src/kinds/cluster/copy/plan.ts';
 import { describe, it } from 'node:test';
 import {
   applyDefaults,
@@ -19,6 +18,7 @@ import {
 } from '@radondb/kube/resources';
 import fc from 'fast-check';
 import { chooseVolume } from '../../src/kinds/cluster/copy/choose-volume.ts';
+import { planCopy } from '../../src/kinds/cluster/copy/plan.ts';
 import { ask, condition, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { dataOf, World } from './world.ts';
@@ -260,11 +260,18 @@ describe('a cluster at home', () => {
   it('starts no new timeline that could not finish, or would end other work', async () => {
     const world = await running();
     ask(world, 'separate', `${world.config.clusterId}/new-timeline`);
-    const containerStatuses = [{ name: 'mysql', lastState: { terminated: { exitCode: 78, message: 'foreign' } }, state: { running: {} } }];
+    const containerStatuses = [
+      {
+        name: 'mysql',
+        lastState: { terminated: { exitCode: 78, message: 'foreign' } },
+        state: { running: {} },
+      },
+    ];
     world.edit(PODS, 'demo-2', { status: { containerStatuses } });
     const seen = await world.observe();
     const status = { ...seen.cluster.status, upgrade: { phase: 'Held' } };
-    const isHeldWith = (change) => planCopy({ ...seen, ...change }, applyDefaults(seen.cluster)).isHeld;
+    const isHeldWith = (change) =>
+      planCopy({ ...seen, ...change }, applyDefaults(seen.cluster)).isHeld;
     const changes = [
       {},
       { keepsAgentImage: true },

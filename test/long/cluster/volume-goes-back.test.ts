@@ -163,18 +163,27 @@ describe('a volume that goes back in time', () => {
     await rejoined();
   });
 
-  it('opens with new UUIDs when all volumes go back, each to another moment', async () => {
+  it('continues from the latest volume, with new UUIDs, when all volumes go back, each to another moment', async () => {
     const members = await allMembers(demo);
     const snapshots: string[] = [];
+    let expected: number[] = [];
     for (const member of members) {
+      expected = [...writer.acknowledged];
+      await moveOn();
       snapshots.push(await snapshotVolume(demo, member));
       await moveOn();
     }
     const uuids = members.map(uuidOf);
     await demo.ok('down');
     for (const [i, member] of members.entries()) putBack(member, snapshots[i]!);
-    await up();
+    const starting = up();
+    const printed = async () =>
+      /separate .* --new-timeline/.exec((await demo.inProcess('status')).out);
+    await demo.ok(...(await demo.eventually('a command is named', printed, 120_000))[0].split(' '));
+    await starting;
     await moveOn();
+    const stored = new Set((await demo.sql('SELECT n FROM steady')).split('\n').map(Number));
+    assert.ok(expected.every((n) => stored.has(n)));
     for (const member of members) assert.ok(!uuids.includes(uuidOf(member)), member.name);
   });
 });

@@ -166,7 +166,7 @@ export class VolumeCheck {
     if (this.isHeld) {
       for (const { raftId } of this.#others()) this.#parts.disconnect(raftId);
       const message =
-        'its volume has gone back to an earlier state and may lack acknowledged writes. It rejoins when the other voters have a majority: start the missing members';
+        'its volume has gone back to an earlier state and may lack acknowledged writes. It rejoins when the other voters with current volumes have a majority';
       findings.report({ type: CONDITION, status: 'False', reason: 'VolumeWentBack', message });
     } else if (verdict === 'no-majority-left') {
       findings.clear(CONDITION);

@@ -10,7 +10,7 @@ export type VolumeVerdict =
   | 'rejoin'
   /** It went back, and the others may yet form a majority. */
   | 'wait'
-  /** It went back, and too few voters have not. All are present, so waiting would gain nothing. */
+  /** Half of the voters went back. The others cannot add them again, but are in every election. */
   | 'no-majority-left';
 
 export function judgeVolume(
@@ -23,7 +23,14 @@ export function judgeVolume(
   const voters = [...new Set(later.flatMap((it) => it.voters))];
   const others = voters.filter((name) => name !== own.member).map((name) => answers.get(name));
   const current = others.filter((it) => it?.wentBack === false);
-  if (others.length > 0 && !others.includes(undefined) && current.length < quorumOf(voters.length))
+  // The reverted volumes could elect a primary that lacks what only the current ones have.
+  const canOutvote = voters.length - current.length >= quorumOf(voters.length);
+  if (
+    !canOutvote &&
+    others.length > 0 &&
+    !others.includes(undefined) &&
+    current.length < quorumOf(voters.length)
+  )
     return 'no-majority-left';
   return later.some((it) => it.hasMajority) ? 'rejoin' : 'wait';
 }

@@ -1,6 +1,5 @@
 /** Reconciles one Backup: observe, plan, and take at most one step. */
 import { isDeepStrictEqual } from 'node:util';
-import { homeOf } from '../cluster/copy/observe.ts';
 import { statefulSetName } from '@radondb/api';
 import { BACKUP_FINALIZER } from '@radondb/api/v1';
 import {
@@ -17,6 +16,7 @@ import {
 import { objectKey } from '@radondb/kube/clusters';
 import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { agentImageFor } from '../cluster/agent-image.ts';
+import { homeOf } from '../cluster/copy/observe.ts';
 import type { KindContext } from '../kind.ts';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { backupsOf, clusterKeyOf, isSnapshot, type StoredBackup } from '../stored-backups.ts';

@@ -4,8 +4,7 @@
  * The VolumeSnapshot is named in the status before it is created. Once it is ready, a Job reads
  * what it contains, as `planBackup` decides.
  */
-import { parseDurationMs } from '@radondb/api';
-import { isSameLineage } from '@radondb/api';
+import { isSameLineage, parseDurationMs } from '@radondb/api';
 import { idOfSnapshot, type JobFailureReason, type JobTask } from '@radondb/api/backup';
 import {
   type BackupSchedule,

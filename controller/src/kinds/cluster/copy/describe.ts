@@ -6,10 +6,10 @@ import {
   type SeparationChoice,
   separateCommand,
 } from '@radondb/api';
-import { storedStatus } from '../status/part.ts';
 import type { ConditionDraft } from '@radondb/api/status';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
+import { storedStatus } from '../status/part.ts';
 import { describeVolumes } from './choose-volume.ts';
 import { restoringPods } from './restoring-pods.ts';
 import { OLD_AGENT_IMAGE, type Step } from './steps.ts';
@@ -111,4 +111,25 @@ function suspension(seen: Seen, step: Step): Verdict | null {
     R.storeOfOriginal,
     `${link}This cluster is a copy and takes no backups, because spec.backup.store may be in use by the original, and may have its later writes. If the original still exists, change the bucket or prefix. Only if it is gone and this cluster takes its place, run: ${commandOf(seen, step, 'replace')}`,
   ];
+}
+
+/** Members whose volumes went back do not vote, so a majority of them would wait forever. */
+export function wentBackConditions(
+  { cluster, reports }: Observation,
+  voters: readonly string[],
+  clusterId: string,
+): readonly ConditionDraft[] {
+  const reverted = voters.filter((name) =>
+    reports.get(name)?.findings.some(({ reason }) => reason === 'VolumeWentBack'),
+  );
+  if (reverted.length * 2 <= voters.length) return [];
+  const { name, namespace = 'default' } = cluster.metadata;
+  const command = separateCommand({ name, namespace, clusterId }, 'new-timeline');
+  const message = `The volumes of ${reverted.join(', ')} have gone back to an earlier state, so no primary can be elected. To continue from the most advanced volume, run: ${command}`;
+  return [SEPARATED, 'Reconciling', 'Stalled'].map((type) => ({
+    type,
+    status: type === 'Stalled' ? 'True' : 'False',
+    reason: R.wentBack,
+    message,
+  }));
 }

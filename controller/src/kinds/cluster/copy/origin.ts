@@ -1,12 +1,20 @@
 /** Finds out whether the objects of a cluster were copied from another place. Pure. */
-import { type CompleteMysqlCluster, credentialsSecretName, type Separation, type ClusterConfig, claimName, MOST_VOTERS, memberNames } from '@radondb/api';
-import { storedStatus } from '../status/part.ts';
-import { peerOf } from './suspended.ts';
+import {
+  type ClusterConfig,
+  type CompleteMysqlCluster,
+  claimName,
+  credentialsSecretName,
+  MOST_VOTERS,
+  memberNames,
+  type Separation,
+} from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 import { CLUSTER_ID_LABEL } from '../resources/metadata.ts';
 import { folderOf, type Stamp, stampOf } from '../resources/stamp.ts';
+import { storedStatus } from '../status/part.ts';
+import { peerOf } from './suspended.ts';
 
 export interface Origin extends Omit<Stamp, 'uid'> {
   readonly clusterId: string | undefined;
@@ -61,7 +69,8 @@ export function withoutVolumes(
   const namespace = secretTexts(observation, secret)?.['replicas-host']?.split('.')[1];
   // The Secret is rewritten at once, possibly before the ConfigMap exists.
   const [former = namespace] = storedStatus(observation).copy?.formerNamespaces ?? [];
-  if (!('velero.io/restore-name' in labels) || former === undefined || former === own) return undefined;
+  if (!('velero.io/restore-name' in labels) || former === undefined || former === own)
+    return undefined;
   if (voterClaims(observation).length > 0) return undefined;
   const peer = cluster && peerOf(cluster.spec);
   return {

@@ -17,7 +17,7 @@ import type { Observation } from '../observation.ts';
 import { firstMembers, readersOf } from '../resources/model-of.ts';
 import { stampOf } from '../resources/stamp.ts';
 import { storedStatus } from '../status/part.ts';
-import { separationConditions } from './describe.ts';
+import { separationConditions, wentBackConditions } from './describe.ts';
 import { originOf, voterClaims, withoutVolumes } from './origin.ts';
 import { beginCopy, beginNewTimeline, nextStep, type Step } from './steps.ts';
 import { withoutSuspended } from './suspended.ts';
@@ -35,7 +35,9 @@ export interface CopyPlan extends FeaturePlan {
 export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null): CopyPlan {
   const config = readConfig(seen);
   const { step, obstacle } = wanted === null ? {} : decide(seen, wanted, config);
-  const separation = step?.separation ?? (config ? config.separation : (stampIn(seen)?.separation ?? withoutVolumes(seen, wanted)));
+  const separation =
+    step?.separation ??
+    (config ? config.separation : (stampIn(seen)?.separation ?? withoutVolumes(seen, wanted)));
   const isHeld = (step?.separation.step ?? 'open') !== 'open';
   const cluster = wanted && separation ? withoutSuspended(wanted, separation) : wanted;
   const visible = cluster && separation ? asSeenByCopy(seen, cluster, separation) : seen;
@@ -63,6 +65,7 @@ export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null)
       ...(step && wanted
         ? separationConditions({ observation: seen, cluster: wanted, voters }, step)
         : []),
+      ...wentBackConditions(observation, voters, kept?.clusterId ?? ''),
       ...(obstacle
         ? [{ type: SEPARATED, status: 'False', reason, message: obstacle } as const]
         : []),

@@ -4,9 +4,6 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { HeldVolume } from '@radondb/api/agent-protocol';
-import { isFinished } from '@radondb/api/status';
-import { storedStatus } from '../status/part.ts';
 import {
   type ClusterConfig,
   type ClusterRecovery,
@@ -15,17 +12,21 @@ import {
   type Separation,
   type SeparationRequest,
 } from '@radondb/api';
+import type { HeldVolume } from '@radondb/api/agent-protocol';
+import { isFinished } from '@radondb/api/status';
 import { hasStopped } from '../incarnation.ts';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 import { folderOf } from '../resources/stamp.ts';
 import { failedAgentConditions } from '../status/failed-agents.ts';
+import { storedStatus } from '../status/part.ts';
 import { chooseVolume, type Volumes } from './choose-volume.ts';
 import { type Origin, voterClaims } from './origin.ts';
 import { peerOf } from './suspended.ts';
 
 const RECOVERY_ID = 'separation';
-export const OLD_AGENT_IMAGE = 'the cluster keeps an earlier agent image. Configure the operator with an agent image in your registry';
+export const OLD_AGENT_IMAGE =
+  'the cluster keeps an earlier agent image. Configure the operator with an agent image in your registry';
 
 export interface StepInput {
   readonly observation: Observation;
@@ -63,7 +64,10 @@ export function beginCopy(
       formerNamespaces: union(formerNamespaces, [origin?.namespace]),
       formerIds: union([origin?.clusterId], formerIds),
       // The manifest may be newer than the claims, and name the store that the original has now.
-      stores: union(stores, origin ? [origin.store, spec.backup && folderOf(spec.backup.store, origin.namespace)] : []),
+      stores: union(
+        stores,
+        origin ? [origin.store, spec.backup && folderOf(spec.backup.store, origin.namespace)] : [],
+      ),
       peers: union(peers, [peerOf(spec)]),
       isIndependent: true,
       replaces: false,
