@@ -86,7 +86,7 @@ test('a store in which 0.4.0 has backed up both histories restores each', { skip
   );
   const { demo, up, restored } = await rolledBack(t, released);
   await demo.ok('backup', 'create', 'demo', '--no-verify');
-  const { clusterId } = await demo.status();
+  const [clusterId] = readdirSync(join(demo.data, 'backups/default/demo'));
   await demo.ok('down');
   demo.main = join(import.meta.dirname, '../../../cli/src/main.ts');
   await up();
