@@ -527,8 +527,10 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
 
   it('opens claims without their Secrets with the command in the status', async () => {
     const here = (...args: string[]) => admin([...args, '-n', NAMESPACE]);
-    await here('delete', 'myc/demo', '--cascade=foreground');
-    await here('delete', 'secrets', '-l', 'radondb.com/cluster=demo');
+    await here('delete', 'myc/demo');
+    // This control plane has no garbage collector.
+    const kinds = 'sts,cm,secrets,svc,pdb,sa,roles,rolebindings,pods';
+    await here('delete', kinds, '--force', '-l', 'radondb.com/cluster=demo');
     await here('apply', '-f', `${MANIFESTS}samples/cluster.yaml`);
     const printed = async () =>
       /run: kubectl radondb ([\w -]+)/.exec(JSON.stringify((await cluster()).status ?? {}))?.[1];
