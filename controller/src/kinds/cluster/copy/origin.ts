@@ -71,7 +71,6 @@ export function withoutVolumes(
   const [former = namespace] = storedStatus(observation).copy?.formerNamespaces ?? [];
   if (!('velero.io/restore-name' in labels) || former === undefined || former === own)
     return undefined;
-  if (voterClaims(observation).length > 0) return undefined;
   const peer = cluster && peerOf(cluster.spec);
   return {
     isCopy: true,

@@ -11,6 +11,7 @@ import {
   statefulSetName,
 } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
+import { SERVICE_ACCOUNTS } from '@radondb/kube/resources';
 import type { FeaturePlan } from '../feature.ts';
 import { type Kept, keptDecisions, namesOf, readConfig } from '../kept.ts';
 import type { Observation } from '../observation.ts';
@@ -35,16 +36,14 @@ export interface CopyPlan extends FeaturePlan {
 export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null): CopyPlan {
   const config = readConfig(seen);
   const { step, obstacle } = wanted === null ? {} : decide(seen, wanted, config);
-  const separation =
-    step?.separation ??
-    (config ? config.separation : (stampIn(seen)?.separation ?? withoutVolumes(seen, wanted)));
+  const separation = step?.separation ?? (config ? config.separation : withoutConfig(seen, wanted));
   const isHeld = (step?.separation.step ?? 'open') !== 'open';
   const cluster = wanted && separation ? withoutSuspended(wanted, separation) : wanted;
   const visible = cluster && separation ? asSeenByCopy(seen, cluster, separation) : seen;
   // A member that still answers has the former identity.
   const observation = isHeld ? { ...visible, reports: new Map() } : visible;
   const usual = keptDecisions(observation, cluster?.spec ?? null);
-  const account = objectKey('ServiceAccount', statefulSetName(seen.cluster.metadata.name));
+  const account = objectKey(SERVICE_ACCOUNTS.kind, statefulSetName(seen.cluster.metadata.name));
   const kept = usual && {
     ...(step && isHeld ? withIdentity(seen, usual, step) : usual),
     home: seen.home,
@@ -74,10 +73,13 @@ export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null)
 }
 
 /** A cluster that is created again on retained claims has no ConfigMap. */
-function stampIn(observation: Observation): ReturnType<typeof stampOf> {
-  return voterClaims(observation)
-    .map(stampOf)
-    .find((it) => it?.uid === observation.home?.uid);
+function withoutConfig(
+  seen: Observation,
+  wanted: CompleteMysqlCluster | null,
+): Separation | undefined {
+  const stamps = voterClaims(seen).map(stampOf);
+  if (stamps.length === 0) return withoutVolumes(seen, wanted);
+  return stamps.find((it) => it?.uid === seen.home?.uid)?.separation;
 }
 
 function decide(
