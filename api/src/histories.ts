@@ -16,9 +16,15 @@ export function describeForeignHistory(timeline: Timeline): string {
 }
 
 /** Restores the timeline into a new cluster, and changes nothing that exists. */
-export function restoreCommand({ namespace, name, clusterId }: Timeline, branch = 0): string {
+export function restoreCommand(
+  { namespace, name, clusterId }: Timeline,
+  branch = 0,
+  backup?: string,
+): string {
   const [root = '', ...incarnation] = clusterId.split('.');
   const parts = [name.slice(0, NAME_LENGTH), root.slice(0, 4), ...incarnation];
   const into = [...parts, ...(branch === 0 ? [] : [`h${branch}`])].join('-');
-  return `kubectl radondb restore ${name} -n ${namespace} --into ${into} --timeline ${clusterId}`;
+  // The two options exclude each other.
+  const from = backup === undefined ? `--timeline ${clusterId}` : `--backup ${backup}`;
+  return `kubectl radondb restore ${name} -n ${namespace} --into ${into} ${from}`;
 }

@@ -43,11 +43,12 @@ export function endOf(content: TimelineContent, branches: readonly Branch[]): En
       ? ['--after-gtid', gtid]
       : ['--to-time', new Date(atMs).toISOString().replace('Z', '999Z')];
   };
-  // The backup of an ancestor cannot be named together with this timeline.
-  const named = backup.timeline.clusterId === clusterId ? ['--backup', backup.id] : [];
-  const options = isWhole && branches.length === 0 ? [] : [...named, ...target()];
+  const isPlain = isWhole && branches.length === 0;
+  // Naming the backup of an ancestor would select the ancestor's timeline.
+  const named = !isPlain && backup.timeline.clusterId === clusterId ? backup.id : undefined;
+  const options = isPlain ? [] : target();
   const number = branches.findIndex((it) => it.content === content) + 1;
-  const command = [restoreCommand({ ...cluster, clusterId }, number), ...options].join(' ');
+  const command = [restoreCommand({ ...cluster, clusterId }, number, named), ...options].join(' ');
   return { gtids: chain.reached, atMs, command };
 }
 

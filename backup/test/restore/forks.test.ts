@@ -83,6 +83,7 @@ async function aTimeline(t) {
   const run = (command) => {
     const args = command.replaceAll(/(--\S+) (?!-)/g, '$1=').split(' ');
     const { values: it } = parseArgs({ args, strict: false });
+    assert.ok(!(it.backup && it.timeline), 'the command line refuses both together');
     const end = it.backup && !it['to-end'] ? 'backup' : 'archive';
     const to = it['after-gtid']
       ? { afterGtid: it['after-gtid'] }
