@@ -1,5 +1,7 @@
 /** Copies of a local data folder, and volumes whose claims have lost their metadata. */
 import assert from 'node:assert/strict';
+import { clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
+import { query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -137,6 +139,34 @@ test('copies of two sites wait for a decision', options, async (t) => {
     } else {
       const hasRow = async () => (await atWest('SELECT n FROM t', '--replica')).out === '1\n2\n';
       await second.eventually('the standby follows', hasRow);
+    }
+    await second.ok('down');
+  }
+});
+
+test('a copy of an unfinished migration waits for a decision', options, async (t) => {
+  const demo = new MigrationDemo();
+  const source = new SourceServer(found.installation, demo.folder);
+  t.after(() => source.kill().then(() => demo.close()));
+  await source.create();
+  const migrate = { host: source.host, port: source.port, credentialsSecret: 'source' };
+  await demo.begin(clusterOf('demo', { replicas: 1, bootstrap: { migrate } }));
+  await demo.sourceSecret(source.caFile);
+  await demo.ready();
+  await demo.ok('down');
+  await source.sql('INSERT INTO shop.digits VALUES (10); SET GLOBAL super_read_only=ON');
+  for (const choice of ['--independent', '--replace']) {
+    const second = folder(t);
+    copy(demo, second);
+    const up = second.run(...UP);
+    await second.ok(...(await advice(second)).with(-1, choice));
+    await up;
+    if (choice === '--independent') {
+      await second.sql('CREATE TABLE t (n INT PRIMARY KEY)');
+    } else {
+      await second.ok('migrate', 'cutover', 'demo');
+      const login = { ...(await second.login()), ...SHOP_USER };
+      await assert.rejects(query(login, 'INSERT INTO digits VALUES (10)'), /Duplicate entry/);
     }
     await second.ok('down');
   }
