@@ -55,6 +55,8 @@ export async function restorePods(nodes: NodeCluster, backup, namespace, honorsL
       .filter(
         ({ metadata }) => !(honorsLabel && metadata.labels?.['velero.io/exclude-from-backup']),
       )
+      // Kubernetes refuses such a pod, and its ReplicaSet creates another.
+      .filter(({ spec }) => honorsLabel || !spec?.topologySpreadConstraints?.[0].matchLabelKeys)
       .filter(({ status }) => status?.phase !== 'Succeeded')
       .map((it) => restored(it, namespace, bound));
     writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

@@ -2,6 +2,7 @@
 import {
   type CompleteMysqlCluster,
   LATEST_DEFAULTS_VERSION,
+  NOT_COPIED,
   proxyName,
   recordOf,
   TLS_FILES,
@@ -66,13 +67,15 @@ function planSecret(observation: Observation, owner: OwnerReference): readonly A
   const changes = update(observation, proxySecret(identityOf(observation), owner, files));
   if (changes.length > 0) return changes;
   const annotations = { [REFRESH_ANNOTATION]: files[TLS_FILES.revision] };
+  // Kubernetes refuses a restored pod with matchLabelKeys. A label in the template would restart them.
+  const marks = { annotations, labels: NOT_COPIED };
   return (observation.proxy?.pods ?? [])
-    .filter(({ metadata }) => !covers(metadata.annotations, annotations))
+    .filter(({ metadata }) => !covers(metadata, marks))
     .map(({ metadata: { name } }) => ({
       do: 'publish-patch',
       resource: PODS,
       name,
-      patch: { metadata: { annotations } },
+      patch: { metadata: marks },
     }));
 }
 
