@@ -1,12 +1,12 @@
 /** Copies of a local data folder, and volumes whose claims have lost their metadata. */
 import assert from 'node:assert/strict';
-import { clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
-import { query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { allMembers, signalMember } from '../../support/member-volumes.ts';
+import { clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
+import { query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { Site } from '../../support/site.ts';
