@@ -22,6 +22,10 @@ const EXPECTED: Readonly<Record<string, RegExp>> = {
   'MY-011810': /^Insecure configuration for --pid-file/,
   // It is the operator's default on 9.7, because a REPLACE otherwise makes replicas diverge.
   'MY-011069': /^The syntax '--innodb_native_foreign_keys' is deprecated/,
+  // GTIDs prevent the loops that it warns of.
+  'MY-010190': /^using --replicate-same-server-id/,
+  // Each start resets the passwords of internal accounts, some of which are created only on demand.
+  'MY-010236': /^Following users were specified in ALTER USER IF EXISTS.*radondb_/,
 };
 
 export interface ErrorEntry {
