@@ -82,7 +82,11 @@ const ALLOWED: readonly {
   {
     // Its own pods' role labels and whether they are ready, by name; nothing of any other pod.
     ...{ account: 'demo', of: 'shop', in: 'shop' },
-    rights: ['patch pods demo-0,demo-1,demo-2', 'patch pods/status demo-0,demo-1,demo-2'],
+    rights: [
+      'get namespaces shop',
+      'patch pods demo-0,demo-1,demo-2',
+      'patch pods/status demo-0,demo-1,demo-2',
+    ],
   },
   { ...{ account: 'demo', of: 'shop', in: OPERATOR }, rights: [] },
 ];
