@@ -115,6 +115,8 @@ export interface AgentConfig {
   readonly warmReplicas?: boolean | undefined;
   /** `spec.ha.waitForDDL`. It changes while the agent runs. */
   readonly waitForDDL?: boolean | undefined;
+  /** `spec.ha.memoryGuard`. It changes while the agent runs. */
+  readonly memoryGuard?: boolean | undefined;
   /** `spec.binlog.endpoint`. It changes while the agent runs. */
   readonly binlogEndpoint?: boolean | undefined;
   readonly singleConsumerAccounts?: readonly string[] | undefined;

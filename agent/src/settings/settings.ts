@@ -96,6 +96,7 @@ export class Settings {
       ...(deps.cluster.readFallback && { readFallback: deps.cluster.readFallback }),
       ...(deps.cluster.warmReplicas && { warmReplicas: true }),
       ...(deps.cluster.waitForDDL && { waitForDDL: true }),
+      ...(deps.cluster.memoryGuard && { memoryGuard: true }),
       ...(deps.cluster.binlogEndpoint && { binlogEndpoint: true }),
       ...(deps.cluster.endBlockingSessions && {
         endBlockingSessions: deps.cluster.endBlockingSessions,
@@ -241,6 +242,7 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     flowControl: { enumerable: true, get: () => settings.ha.flowControl },
     warmReplicas: { enumerable: true, get: () => settings.ha.warmReplicas },
     waitForDDL: { enumerable: true, get: () => settings.ha.waitForDDL },
+    memoryGuard: { enumerable: true, get: () => settings.ha.memoryGuard },
     readFallback: { enumerable: true, get: () => settings.ha.readFallback },
     binlogEndpoint: { enumerable: true, get: () => settings.ha.binlogEndpoint },
     singleConsumerAccounts: { enumerable: true, get: () => settings.ha.singleConsumerAccounts },

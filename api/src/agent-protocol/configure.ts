@@ -17,6 +17,8 @@ const haSettingsSchema = Type.Object({
     delayMs: count,
     /** Absent: the delay also applies when mysqld has exited. */
     immediateOnCrash: Type.Optional(flag),
+    /** Absent: a primary with a slow disk keeps its role. */
+    onSlowDisk: Type.Optional(flag),
   }),
   /** A replica with more lag serves no reads. */
   maxLagMs: count,
@@ -30,6 +32,8 @@ const haSettingsSchema = Type.Object({
   warmReplicas: Type.Optional(flag),
   /** Absent: a switchover or a shutdown may interrupt DDL. */
   waitForDDL: Type.Optional(flag),
+  /** Absent: no session is closed for its memory use. */
+  memoryGuard: Type.Optional(flag),
   /** Absent: the default log settings. */
   logs: Type.Optional(logSettingsSchema),
   /** Absent: binlogs are never purged. */

@@ -65,6 +65,7 @@ export interface CompleteMysqlClusterSpec {
       readonly enabled: boolean;
       readonly delay: string;
       readonly immediateOnCrash?: boolean;
+      readonly onSlowDisk?: boolean;
     };
     /** The defaults of the optional fields depend on the cluster's age; see versions.ts. */
     readonly durability?: 'standard' | 'strict';
@@ -73,6 +74,7 @@ export interface CompleteMysqlClusterSpec {
     readonly readFallback?: 'primary' | 'replica' | 'none';
     readonly warmReplicas?: boolean;
     readonly waitForDDL?: boolean;
+    readonly memoryGuard?: boolean;
     readonly maxLag: string;
     readonly quorumLossPolicy: 'block' | 'degrade';
     readonly quorumLossTimeout: string;
@@ -208,6 +210,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       ...(spec.ha?.readFallback && { readFallback: spec.ha.readFallback }),
       ...(spec.ha?.warmReplicas !== undefined && { warmReplicas: spec.ha.warmReplicas }),
       ...(spec.ha?.waitForDDL !== undefined && { waitForDDL: spec.ha.waitForDDL }),
+      ...(spec.ha?.memoryGuard !== undefined && { memoryGuard: spec.ha.memoryGuard }),
       maxLag: spec.ha?.maxLag ?? ha.maxLag,
       quorumLossPolicy: spec.ha?.quorumLossPolicy ?? ha.quorumLossPolicy,
       quorumLossTimeout: spec.ha?.quorumLossTimeout ?? ha.quorumLossTimeout,

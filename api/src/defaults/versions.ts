@@ -32,6 +32,10 @@ export interface VersionedDefaults {
   readonly waitForDDL: boolean;
   /** The default of `spec.ha.failover.immediateOnCrash`. */
   readonly immediateOnCrash: boolean;
+  /** The default of `spec.ha.failover.onSlowDisk`. */
+  readonly onSlowDisk: boolean;
+  /** The default of `spec.ha.memoryGuard`. */
+  readonly memoryGuard: boolean;
   /** The default of `spec.sites.staleReads`. */
   readonly staleReads: boolean;
   /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
@@ -65,6 +69,8 @@ const FIRST: VersionedDefaults = {
   warmReplicas: false,
   waitForDDL: false,
   immediateOnCrash: false,
+  onSlowDisk: false,
+  memoryGuard: false,
   staleReads: true,
   openNetworkPolicy: true,
   platformDefaults: false,
@@ -94,6 +100,8 @@ const SECOND: VersionedDefaults = {
   warmReplicas: false,
   waitForDDL: false,
   immediateOnCrash: false,
+  onSlowDisk: false,
+  memoryGuard: false,
   staleReads: true,
   openNetworkPolicy: false,
   platformDefaults: true,
@@ -133,7 +141,13 @@ const FIFTH: VersionedDefaults = {
   durability: 'strict',
 };
 
-const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD, FOURTH, FIFTH];
+const SIXTH: VersionedDefaults = {
+  ...FIFTH,
+  onSlowDisk: true,
+  memoryGuard: true,
+};
+
+const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH];
 
 /** The version of a cluster that has none recorded. */
 export const FIRST_DEFAULTS_VERSION = 1;

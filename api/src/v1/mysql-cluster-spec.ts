@@ -78,6 +78,12 @@ const failoverSchema = Type.Object(
           "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default: true, except for clusters created before this field existed.",
       }),
     ),
+    onSlowDisk: Type.Optional(
+      Type.Boolean({
+        description:
+          "Whether to switch over when the primary's disk is far slower than those of the other voters. Default: true, or false for clusters created by 0.4.0 or earlier.",
+      }),
+    ),
   },
   { ...closed, description: 'Automatic failover settings.' },
 );
@@ -140,6 +146,12 @@ const haSchema = Type.Object(
     failover: Type.Optional(failoverSchema),
     flowControl: Type.Optional(flowControlSchema),
     maxLag: Type.Optional(maxLagSchema),
+    memoryGuard: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether a member that is about to reach its memory limit closes the sessions that use the memory. Default: true, or false for clusters created by 0.4.0 or earlier.',
+      }),
+    ),
     quorumLossPolicy: Type.Optional(quorumLossPolicySchema),
     quorumLossTimeout: Type.Optional(quorumLossTimeoutSchema),
     readFallback: Type.Optional(readFallbackSchema),

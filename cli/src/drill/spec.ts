@@ -26,8 +26,8 @@ export const COPIED: readonly string[] = Object.entries({
   '.storage': 'size storageClassName',
   '.binlog': 'maxAge maxVolumePercent',
   '.ha':
-    'durability endBlockingSessions maxLag readFallback waitForDDL warmReplicas quorumLossPolicy quorumLossTimeout',
-  '.ha.failover': 'enabled delay immediateOnCrash',
+    'durability endBlockingSessions maxLag memoryGuard readFallback waitForDDL warmReplicas quorumLossPolicy quorumLossTimeout',
+  '.ha.failover': 'enabled delay immediateOnCrash onSlowDisk',
   '.ha.flowControl': 'enabled maxCatchUp',
   '.primary': 'preferred.members preferred.zones nonPromotable.members nonPromotable.zones',
   '.routing.proxy': 'enabled replicas resources',

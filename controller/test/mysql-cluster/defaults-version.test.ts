@@ -101,6 +101,21 @@ suite('versioned defaults', () => {
     }
   });
 
+  test('only a new cluster leaves a slow disk and guards its memory, and changing that restarts nothing', async () => {
+    for (const [make, byDefault, changed] of [
+      [aRunningCluster, true, undefined],
+      [anEarlierCluster, undefined, true],
+    ] as const) {
+      const world = await make();
+      const settings = () => [configOf(world).failover.onSlowDisk, configOf(world).memoryGuard];
+      assert.deepEqual(settings(), [byDefault, byDefault]);
+      world.spec({ ha: { failover: { onSlowDisk: !byDefault }, memoryGuard: !byDefault } });
+      await converge(world);
+      assert.deepEqual(settings(), [changed, changed]);
+      assert.deepEqual(restarts(world), []);
+    }
+  });
+
   test('only a new cluster shortens the TCP keepalive, unless the spec decides', async () => {
     for (const [make, byDefault] of [
       [aRunningCluster, true],

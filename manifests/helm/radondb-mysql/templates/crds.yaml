@@ -634,6 +634,9 @@ spec:
                         immediateOnCrash:
                           type: boolean
                           description: "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default: true, except for clusters created before this field existed."
+                        onSlowDisk:
+                          type: boolean
+                          description: "Whether to switch over when the primary's disk is far slower than those of the other voters. Default: true, or false for clusters created by 0.4.0 or earlier."
                     flowControl:
                       type: object
                       description: Limits the backlog of the replicas, and thereby the failover time.
@@ -664,6 +667,9 @@ spec:
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
                           message: "must be at least 1s: members are polled twice a second"
                           reason: FieldValueInvalid
+                    memoryGuard:
+                      type: boolean
+                      description: "Whether a member that is about to reach its memory limit closes the sessions that use the memory. Default: true, or false for clusters created by 0.4.0 or earlier."
                     quorumLossPolicy:
                       enum:
                         - block

@@ -99,17 +99,12 @@ export function modelOf(options: {
       reclaimPolicy: spec.storage.reclaimPolicy,
     },
     failover: failoverOf(spec.ha, kept.defaultsVersion),
-    durability: spec.ha.durability ?? versionedDefaults(kept.defaultsVersion).durability,
-    endBlockingSessions:
-      spec.ha.endBlockingSessions ?? versionedDefaults(kept.defaultsVersion).endBlockingSessions,
+    ...haChoicesOf(spec.ha, kept.defaultsVersion),
     logs: logSettingsOf(config, spec.logs),
     requireTls: spec.tls?.mode === 'required',
     readOnly: spec.readOnly === true,
     maxLagMs: parseDurationMs(spec.ha.maxLag),
     flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
-    warmReplicas: spec.ha.warmReplicas ?? versionedDefaults(kept.defaultsVersion).warmReplicas,
-    waitForDDL: spec.ha.waitForDDL ?? versionedDefaults(kept.defaultsVersion).waitForDDL,
-    readFallback: spec.ha.readFallback ?? versionedDefaults(kept.defaultsVersion).readFallback,
     binlogRetention: binlogRetentionOf(spec, kept.defaultsVersion),
     maxEvidenceBytes: Math.floor(
       ((readQuantity(spec.storage.size) ?? 0) *
@@ -132,16 +127,33 @@ export function modelOf(options: {
   };
 }
 
+function haChoicesOf(ha: CompleteMysqlCluster['spec']['ha'], defaultsVersion: number) {
+  const defaults = versionedDefaults(defaultsVersion);
+  return {
+    durability: ha.durability ?? defaults.durability,
+    endBlockingSessions: ha.endBlockingSessions ?? defaults.endBlockingSessions,
+    warmReplicas: ha.warmReplicas ?? defaults.warmReplicas,
+    waitForDDL: ha.waitForDDL ?? defaults.waitForDDL,
+    memoryGuard: ha.memoryGuard ?? defaults.memoryGuard,
+    readFallback: ha.readFallback ?? defaults.readFallback,
+  };
+}
+
 function failoverOf(
   { failover }: CompleteMysqlCluster['spec']['ha'],
   defaultsVersion: number,
 ): ClusterModel['failover'] {
-  const { enabled, immediateOnCrash = versionedDefaults(defaultsVersion).immediateOnCrash } =
-    failover;
+  const defaults = versionedDefaults(defaultsVersion);
+  const {
+    enabled,
+    immediateOnCrash = defaults.immediateOnCrash,
+    onSlowDisk = defaults.onSlowDisk,
+  } = failover;
   return {
     enabled,
     delayMs: parseDurationMs(failover.delay),
     ...(immediateOnCrash && { immediateOnCrash }),
+    ...(onSlowDisk && { onSlowDisk }),
   };
 }
 

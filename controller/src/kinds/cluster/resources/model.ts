@@ -89,6 +89,7 @@ export interface ClusterModel {
   readonly flowControl: { readonly maxCatchUpMs: number } | null;
   readonly warmReplicas: boolean;
   readonly waitForDDL: boolean;
+  readonly memoryGuard: boolean;
   /** The voters' PodDisruptionBudget allows no disruption for now. */
   readonly forbidsEvictions?: boolean;
   readonly readFallback: 'primary' | 'replica' | 'none';
