@@ -17,6 +17,19 @@ test('a worker returns its result, and a Job reports a bad request as permanent'
   assert.match(failure.message, /timeline/);
 });
 
+test('a Job that was copied to another namespace does not open the store', async (t) => {
+  const file = join(await aFolder(t), 'result');
+  const timeline = { namespace: 'shop', name: 'demo', clusterId: 'c' };
+  const job = JSON.stringify({ store: {}, timeline, task: { kind: 'find', uid: 'u' } });
+  Object.assign(process.env, {
+    RADONDB_RESULT_FILE: file,
+    RADONDB_JOB: job,
+    RADONDB_NAMESPACE: 'staging',
+  });
+  assert.equal(await startWorker('backup-job', null, { signal }).done, 78);
+  assert.match(await readFile(file, 'utf8'), /copied from the namespace shop/);
+});
+
 test('a worker that dies is reported with its last output', async () => {
   const { done } = startWorker('absent', null, { signal });
   await assert.rejects(done, { code: 'WORKER_DIED', message: /exit code 64.*usage/ });
