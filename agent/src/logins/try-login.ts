@@ -1,5 +1,6 @@
 /** One login over the clients' port, with the TLS settings of a replica's receiver. */
 import { readFile } from 'node:fs/promises';
+import { connect, type Socket } from 'node:net';
 import mysql, { type Connection } from 'mysql2/promise';
 
 export interface Login {
@@ -42,12 +43,20 @@ const PASSING: ReadonlySet<number> = new Set([
 const OF_ACCOUNT: ReadonlySet<number> = new Set([1044, 1045, 1049, 1524, 1820, 1862, 3118, 3955]);
 
 /** Never rejects. */
-export async function tryLogin({ caFile, ...login }: Login): Promise<LoginOutcome> {
+export async function tryLogin({ caFile, localAddress, ...login }: Login): Promise<LoginOutcome> {
   let connection: Connection | undefined;
   try {
     // Like a receiver, it verifies the CA and not the host name.
     const ssl = { ca: await readFile(caFile, 'utf8'), ciphers: CIPHERS, rejectUnauthorized: true };
-    connection = await mysql.createConnection({ ...login, ssl, connectTimeout: DEADLINE_MS });
+    // mysql2 accepts `localAddress`, but does not use it.
+    const { host, port } = login;
+    const stream = (): Socket => connect({ host, port, localAddress, noDelay: true });
+    connection = await mysql.createConnection({
+      ...login,
+      ssl,
+      stream,
+      connectTimeout: DEADLINE_MS,
+    });
     connection.on('error', () => {});
     // mysqld reports a failure of init_connect in answer to the first statement.
     await connection.query({ sql: 'SELECT 1', timeout: DEADLINE_MS });
