@@ -5975,6 +5975,12 @@ spec:
                       lagMs:
                         type: number
                         description: Replication lag in milliseconds. Omitted on the primary and when unknown.
+                      syncLatencyMs:
+                        type: number
+                        description: Median duration of a sync on its volume, in milliseconds.
+                      commitLatencyMs:
+                        type: number
+                        description: Estimated duration of a commit, in milliseconds. Only on the primary.
                       errant:
                         type: string
                         description: "Errant GTIDs: transactions that are not part of the history of the cluster."

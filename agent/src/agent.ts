@@ -11,7 +11,7 @@ import {
   type TlsFiles,
 } from '@radondb/agent-client';
 import type { Finding } from '@radondb/api';
-import { ARCHIVE_INCOMPLETE_FILE, drainTimeMs, INSTANCE_HEADER } from '@radondb/api/agent-protocol';
+import { ARCHIVE_INCOMPLETE_FILE, INSTANCE_HEADER } from '@radondb/api/agent-protocol';
 import { Disconnections, HostRestrictions, RouteTable } from '@radondb/proxy';
 import type { Raft } from '@radondb/raft';
 import { type Clock, type Logger, Supervisor, type Task, tick } from '@radondb/runtime';
@@ -26,7 +26,7 @@ import { Lease } from './cluster/lease.ts';
 import { PeerGuard } from './cluster/peer-guard.ts';
 import { PeerWatch } from './cluster/peer-watch.ts';
 import type { RaftCaller, RaftGate } from './cluster/raft-gate.ts';
-import { allReplicasLag, FallbackRouter } from './cluster/read-fallback.ts';
+import { FallbackRouter } from './cluster/read-fallback.ts';
 import { Absence, routeOf } from './cluster/routing.ts';
 import type { AgentConfig, AgentCredentials } from './config/agent-config.ts';
 import { outgoingAddress } from './config/local-address.ts';
@@ -43,14 +43,9 @@ import { listenHttp, listenHttps } from './http/listen.ts';
 import { createMetricsApp } from './http/metrics-app.ts';
 import { peerNamed, peersOf } from './http/peers-of.ts';
 import { readGraceMs } from './kube/grace-period.ts';
-import { keepBacklogAnnotated } from './kube/pod-backlog.ts';
-import { keepPodRoles } from './kube/pod-roles.ts';
-import { keepSilentPodsOut } from './kube/silent-pods.ts';
-import { WriteService } from './kube/write-service.ts';
 import { Link } from './links/link.ts';
 import { LoginCheck } from './logins/login-check.ts';
 import { createContext } from './member/create-context.ts';
-import { liveEpoch } from './member/epoch-mark.ts';
 import { DiskProbe } from './member/health/disk-probe.ts';
 import { LivenessProbe } from './member/health/liveness.ts';
 import { Observer } from './member/health/observer.ts';
@@ -61,11 +56,11 @@ import { Membership } from './member/membership/membership.ts';
 import { leadMigration } from './member/migration/lead.ts';
 import type { MigrationContext } from './member/migration/state.ts';
 import { controlFlow } from './member/primary/flow-control.ts';
-import { backlogField, sampleBacklog } from './member/replica/backlog-sampler.ts';
+import { leaveSlowDisk } from './member/primary/slow-disk.ts';
+import { sampleBacklog } from './member/replica/backlog-sampler.ts';
 import { describeHealth } from './member/report/describe.ts';
 import { Monitor } from './member/report/monitor.ts';
 import { viewOf } from './member/report/task-view.ts';
-import { recentDdl } from './member/running-ddl.ts';
 import { LastUpload } from './member/shutdown/last-upload.ts';
 import { prepareShutdown } from './member/shutdown/prepare.ts';
 import { SiteKeeper } from './member/site/keeper.ts';
@@ -77,6 +72,7 @@ import {
 } from './member/volume/rejoin.ts';
 import { createAgentMetrics } from './metrics/agent-metrics.ts';
 import type { EventLoopMonitor } from './metrics/event-loop.ts';
+import { podTasks } from './pod-tasks.ts';
 import type { ControlledMysqld } from './ports.ts';
 import { Proxies } from './proxy/proxies.ts';
 import { readAccountHosts } from './proxy/server-queries.ts';
@@ -288,6 +284,7 @@ export class Agent {
         backlog: (signal) => sampleBacklog(context, signal),
         logins: (signal) => this.#logins.run(() => this.#loginCircumstances(), signal),
         'flow-control': (signal) => controlFlow(context, signal),
+        'slow-disk': (signal) => leaveSlowDisk(context, this.#member, signal),
       }),
       // Critical, because the pod would stay in NAME-any even if its proxies had failed.
       ...agentTasks(true, { proxies: (signal) => proxies.run(signal) }),
@@ -405,6 +402,7 @@ export class Agent {
       describe: () => ({
         ...describeHealth(this.#context, this.#member, sequence),
         lateMs: loop.lateMs,
+        ...(this.#coordinator.wasIsolated && { wasIsolated: true }),
         ...this.#volume.reported,
         ...(this.#hosts.revision && { hostsRevision: this.#hosts.revision }),
       }),
@@ -458,44 +456,8 @@ export class Agent {
   }
 
   #podTasks(): readonly Task[] {
-    const { config, cluster, clock, file, log, identity } = this.#parts;
-    if (!identity) return [];
-    const { lease, primaryState } = this.#context;
-    const routing = { cluster, routes: this.#routes, member: config.member, identity, log };
-    // Without a lease, it may be this member that is cut off.
-    const isServing = (): boolean =>
-      liveEpoch(primaryState.serving, this.#context.server) === cluster.state.epoch && lease.valid;
-    const silent = (): readonly string[] => {
-      const names = isServing() ? this.#peerWatch.silent().map(({ name }) => name) : [];
-      return names.filter((name) => cluster.state.config.voters.includes(name));
-    };
-    const deposed = (): string | null => (isServing() ? this.#peerWatch.deposed() : null);
-    const service = !identity.isLocal && {
-      writeService: new WriteService(file, clock),
-      isInWriteService: (name: string): boolean =>
-        (name === config.member ? file.record : this.#health.of(name)?.health)?.inWriteService ===
-        true,
-    };
-    const hasDdl = (): boolean => recentDdl(this.#context) !== null;
-    const readsFromPrimary = (): boolean =>
-      config.readFallback === 'primary' && allReplicasLag(this.#routes.current());
-    const drainMs = (): number => {
-      const { backlog } = backlogField(this.#context);
-      return backlog === undefined ? 0 : drainTimeMs(backlog);
-    };
-    return agentTasks(false, {
-      'pod-backlog': (signal) => keepBacklogAnnotated({ ...routing, drainMs, hasDdl, signal }),
-      'pod-roles': (signal) =>
-        keepPodRoles({
-          ...routing,
-          ...service,
-          holdsLease: () => lease.valid,
-          deposed,
-          readsFromPrimary,
-          signal,
-        }),
-      'silent-pods': (signal) => keepSilentPodsOut({ silent, identity, log, signal }),
-    });
+    const parts = { routes: this.#routes, health: this.#health, peerWatch: this.#peerWatch };
+    return agentTasks(false, podTasks(this.#context, { ...parts, identity: this.#parts.identity }));
   }
 
   #loginCircumstances(): string {

@@ -53,6 +53,10 @@ export interface MysqlObservation {
   readonly offline: boolean;
   /** Client connections, excluding internal ones. */
   readonly connections: number;
+  /** The IDs of the client connections that are in the commit stage. */
+  readonly committing: readonly number[];
+  /** The bytes written to the binlog since the start. Zero on a replica. */
+  readonly binlogBytes: number;
   /** The dirty pages of the buffer pool, which a shutdown has to write. */
   readonly dirtyBytes: number;
   readonly ddl?: RunningDdl;
@@ -77,6 +81,9 @@ export interface MysqlObservation {
     readonly unacknowledgedCommits: number;
     /** Counted since mysqld started. */
     readonly acknowledgedCommits: number;
+    /** How often commits have waited for acknowledgements, and for how long in total. */
+    readonly waits: number;
+    readonly waitedMs: number;
     readonly replicaEnabled: boolean;
     readonly replicaActive: boolean;
   };

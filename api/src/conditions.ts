@@ -55,8 +55,10 @@ export const CONDITION_REASONS = Object.freeze({
   noQuorum: 'NoQuorum',
   /** Available: another primary is being chosen or promoted. */
   failoverInProgress: 'FailoverInProgress',
-  /** Available: commits wait, because too few members acknowledge them. */
+  /** Available: no commit can finish, for example because too few members acknowledge it. */
   commitsHang: 'CommitsHang',
+  /** Available: the primary does not respond, and a failover would not help or is disabled. */
+  primaryStalled: 'PrimaryStalled',
   diskSaturated: 'DiskSaturated',
   /** Available: the primary takes no writes because its disk is full. */
   diskFull: 'DiskFull',

@@ -153,7 +153,7 @@ function memberStatus(options: {
       fenced: false,
     };
   }
-  const { mysql, warmth } = report;
+  const { mysql, warmth, syncLatencyMs, commitLatencyMs } = report;
   return {
     name,
     role,
@@ -161,6 +161,8 @@ function memberStatus(options: {
     why: report.why,
     ...(mysql === null ? {} : { gtidExecuted: mysql.gtidExecuted, version: mysql.version }),
     ...(mysql === null || mysql.lagMs === null || role === 'primary' ? {} : { lagMs: mysql.lagMs }),
+    ...(syncLatencyMs !== undefined && { syncLatencyMs }),
+    ...(commitLatencyMs !== undefined && { commitLatencyMs }),
     ...(report.errant === null ? {} : { errant: report.errant }),
     fenced: report.fenced,
     ...(warmth?.percent !== undefined && { warmPercent: Math.floor(warmth.percent / 10) * 10 }),

@@ -3,10 +3,9 @@
  * collects their promises during an election.
  */
 
-import { containsGtids, formatGtidSet, type PromiseAnswer, parseGtidSet } from '@radondb/api';
-import { aborted, assertNever, type Clock, type Logger } from '@radondb/runtime';
-import type { AgentConfig } from '../config/agent-config.ts';
-import { choosePrimary, type Promised } from '../core/choose.ts';
+import { formatGtidSet } from '@radondb/api';
+import { aborted, assertNever } from '@radondb/runtime';
+import { choosePrimary } from '../core/choose.ts';
 import {
   type ClusterEntry,
   currentPrimaryship,
@@ -22,11 +21,12 @@ import {
 } from '../core/coordinate.ts';
 import { Isolation } from '../core/isolation.ts';
 import type { SiteIdentity } from '../core/site.ts';
+import { PAUSES_WINDOW_MS } from '../core/stalled-primary.ts';
 import { isPromotionProgressing } from '../core/time-to-open.ts';
 import type { EventLoopMonitor } from '../metrics/event-loop.ts';
-import type { Peers, RaftNode, RaftStatus } from '../ports.ts';
-import type { Cluster } from './cluster.ts';
+import type { RaftStatus } from '../ports.ts';
 import type { HealthTable } from './health-table.ts';
+import { type CollectionDeps, PromiseCollection } from './promise-collection.ts';
 
 const RETIRED_MS = 1_000;
 /** After an event, it decides on every tick for this long, because related changes may follow. */
@@ -35,24 +35,10 @@ const ALERT_MS = 1_000;
 const STALL_MS = 200;
 /** For this long after a stall, no member is considered silent or lost. */
 const BLIND_MS = 200;
-/** Older answers do not count, because an answer must reflect the current disk (X2). */
-const ANSWER_FRESH_MS = 3_000;
-/**
- * The limit is at least this multiple of the slowest answer's duration. Otherwise slow answers
- * would never be valid at the same time.
- */
-const ANSWER_TIMES = 4;
-const PROMISE_TIMEOUT_MS = 30_000;
 const PROPOSE_TIMEOUT_MS = 2_000;
 
-export interface CoordinatorDeps {
-  readonly config: AgentConfig;
-  readonly cluster: Cluster;
-  readonly raft: RaftNode;
-  readonly peers: Peers;
+export interface CoordinatorDeps extends CollectionDeps {
   readonly health: HealthTable;
-  readonly clock: Clock;
-  readonly log: Logger;
   /** Set if the cluster is being recovered from this member's data. */
   readonly recovered: RecoveredHistory | null;
   readonly loop: Pick<EventLoopMonitor, 'lateMs' | 'listeners'>;
@@ -61,8 +47,6 @@ export interface CoordinatorDeps {
     founding(isRecovered: boolean): SiteIdentity | null | 'wait';
     mayElect(): boolean;
   };
-  /** Requests this member's own promise. */
-  promiseHere(epoch: number, signal: AbortSignal): Promise<PromiseAnswer>;
 }
 
 export class Coordinator {
@@ -101,6 +85,11 @@ export class Coordinator {
       !['Open', 'NotLeader'].includes(this.#lastDecision.reason)
       ? this.#lastDecision
       : null;
+  }
+
+  /** Whether this agent has recently been cut off from a majority. */
+  get wasIsolated(): boolean {
+    return this.#isolation.reconnectedForMs(this.#deps.clock.monotonicMs()) < PAUSES_WINDOW_MS;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -159,8 +148,8 @@ export class Coordinator {
     const report = health.of(primary)?.health;
     const leaderName =
       role === 'leader' ? config.member : config.peers.find((p) => p.raftId === leader)?.name;
-    const isHealthy =
-      report?.serving === epoch && report.mysqld === 'up' && !report.paused && !report.hangs;
+    const isStalled = report?.paused ?? report?.hangs ?? report?.commitWait;
+    const isHealthy = report?.serving === epoch && report.mysqld === 'up' && !isStalled;
     return phase === 'open' && leaderName === primary && isHealthy && this.#retiredUntilMs === null;
   }
 
@@ -314,6 +303,7 @@ export class Coordinator {
               : health.disconnectedMs(peer.name, connection?.connected ?? false),
             gone: connection?.gone ?? false,
             notServingMs: health.notServingMs(peer.name, cluster.state.epoch),
+            ...health.durationsOf(peer.name),
             outageMs: health.outageMs(peer.name, cluster.state.epoch),
             lateMs: Math.max(this.#deps.loop.lateMs, report?.health.lateMs ?? 0),
           },
@@ -341,13 +331,14 @@ export class Coordinator {
         });
       }
       case 'revoke': {
-        const { cause } = decision;
+        const { cause, reason } = decision;
         // The first election of a cluster is not a failover.
         log[epoch === 0 ? 'info' : 'warn']({ epoch: epoch + 1, cause }, 'starting an election');
         return await this.#propose({
           kind: 'revoke',
           epoch: epoch + 1,
           cause,
+          ...(reason && { reason }),
           planned: null,
           noticedAtMs: atMs - Math.round(decision.noticedAgoMs),
           atMs,
@@ -392,102 +383,4 @@ export class Coordinator {
     }
     this.#collection.ask();
   }
-}
-
-/** The promises for one epoch. Each voter has at most one request, repeated as its answer ages. */
-class PromiseCollection {
-  readonly epoch: number;
-  readonly abort = new AbortController();
-  readonly #deps: CoordinatorDeps;
-  readonly #onAnswer: () => void;
-  readonly #answers = new Map<string, { readonly promised: Promised; readonly atMs: number }>();
-  readonly #asking = new Set<string>();
-  readonly #retryAtMs = new Map<string, number>();
-  #slowestMs = 0;
-
-  constructor(epoch: number, deps: CoordinatorDeps, onAnswer: () => void) {
-    this.epoch = epoch;
-    this.#deps = deps;
-    this.#onAnswer = onAnswer;
-  }
-
-  fresh(nowMs: number): readonly Promised[] {
-    return [...this.#answers.values()]
-      .filter((a) => nowMs - a.atMs < this.#freshForMs())
-      .map((a) => a.promised);
-  }
-
-  ask(): void {
-    const { cluster, clock } = this.#deps;
-    const now = clock.monotonicMs();
-    for (const member of cluster.state.config.voters) {
-      const known = this.#answers.get(member);
-      const wanted = known === undefined || now - known.atMs > ANSWER_FRESH_MS / 2;
-      if (!wanted || this.#asking.has(member) || now < (this.#retryAtMs.get(member) ?? 0)) continue;
-      this.#asking.add(member);
-      void this.#askOne(member).finally(() => this.#asking.delete(member));
-    }
-  }
-
-  #freshForMs(): number {
-    return Math.max(ANSWER_FRESH_MS, ANSWER_TIMES * this.#slowestMs);
-  }
-
-  /** X14: a replaced pod may still answer, and may lack writes that its successor acknowledged. */
-  #mustBeInRaft({ member, memberSince = 0 }: PromiseAnswer): void {
-    const { config, cluster } = this.#deps;
-    const peer = config.peers.find((p) => p.name === member);
-    if (peer === undefined || cluster.memberSince(peer.raftId) !== memberSince)
-      throw new Error(`${member} answered from a pod that was removed or replaced`);
-  }
-
-  async #askOne(member: string): Promise<void> {
-    const { config, peers, clock, raft, log } = this.#deps;
-    const { signal } = this.abort;
-    const askedAtMs = clock.monotonicMs();
-    const request = {
-      epoch: this.epoch,
-      clusterId: config.clusterId,
-      leaderTerm: raft.status().term,
-    };
-    try {
-      const answer =
-        member === config.member
-          ? await this.#deps.promiseHere(this.epoch, signal)
-          : await peers.promise(member, request, { signal, timeoutMs: PROMISE_TIMEOUT_MS });
-      if (signal.aborted || answer.epoch !== this.epoch || answer.member !== member) return;
-      this.#mustBeInRaft(answer);
-      // This member's own answer has no timeout, and may have waited for a crash recovery.
-      const tookMs = Math.min(PROMISE_TIMEOUT_MS, clock.monotonicMs() - askedAtMs);
-      this.#slowestMs = Math.max(this.#slowestMs, tookMs);
-      this.#answers.set(member, { promised: parseAnswer(answer), atMs: clock.monotonicMs() });
-      const { source, whole } = answer;
-      log.debug({ member, epoch: this.epoch, source, whole }, 'promise received');
-      this.#onAnswer();
-    } catch (error) {
-      if (signal.aborted) return;
-      this.#retryAtMs.set(member, clock.monotonicMs() + 100);
-      log.debug({ member, error: String(error) }, 'no promise yet');
-    }
-  }
-}
-
-function parseAnswer(answer: PromiseAnswer): Promised {
-  const executed = parseGtidSet(answer.executed);
-  const content = parseGtidSet(answer.content);
-  if (!containsGtids(content, executed))
-    throw new Error(`${answer.member} reported an inconsistent GTID set`);
-  return {
-    member: answer.member,
-    content,
-    executed,
-    purged: parseGtidSet(answer.purged),
-    uuid: answer.serverUuid,
-    whole: answer.whole,
-    lastPrimaryEpoch: answer.lastPrimaryEpoch,
-    candidate: answer.candidate,
-    live: answer.source === 'live',
-    priority: answer.priority,
-    ...(answer.series !== undefined && { series: answer.series }),
-  };
 }

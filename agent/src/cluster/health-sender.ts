@@ -114,6 +114,7 @@ function urgent(health: MemberHealth): string {
     candidate,
     bootId,
     synced,
+    health.keepsSessions,
     health.readersLeave,
     health.idleSessionsLeave,
     health.lagging,

@@ -4,6 +4,8 @@
  */
 import type { MemberHealth } from '@radondb/api';
 import type { Clock } from '@radondb/runtime';
+import type { MemberObservation } from '../core/leader-view.ts';
+import { isFit } from '../core/stalled-primary.ts';
 
 interface Heard {
   readonly health: MemberHealth;
@@ -12,6 +14,9 @@ interface Heard {
 
 const REORDER_MS = 1_000;
 const CURRENT_MS = 1_000;
+/** After a longer gap between two reports, nothing is known about the time before. */
+const GAP_MS = 2_000;
+const STATE = ['epoch', 'mysqld', 'disk', 'working', 'retrieved'] as const;
 
 export class HealthTable {
   readonly #clock: Clock;
@@ -20,6 +25,7 @@ export class HealthTable {
   readonly #servedAtMs = new Map<string, number>();
   /** When a member last stopped serving, and which epoch. */
   readonly #stopped = new Map<string, { readonly epoch: number; readonly atMs: number }>();
+  readonly #since = new Map<string, { readonly fitMs: number; readonly unchangedMs: number }>();
   readonly #listeners = new Set<() => void>();
   readonly #startedAtMs: number;
 
@@ -57,6 +63,7 @@ export class HealthTable {
     const isOutOfOrder = known !== undefined && known.health.sequence > health.sequence;
     if (isOutOfOrder && heardAtMs - known.heardAtMs < REORDER_MS) return false;
     this.#heard.set(health.member, { health, heardAtMs });
+    this.#noteChanges(known, { health, heardAtMs });
     const served = known?.health.serving ?? null;
     if (health.serving !== null) this.#stopped.delete(health.member);
     else if (served !== null)
@@ -69,6 +76,26 @@ export class HealthTable {
     if (known?.health === health && heardAtMs - known.heardAtMs < CURRENT_MS) return true;
     for (const listener of this.#listeners) listener();
     return true;
+  }
+
+  #noteChanges(before: Heard | undefined, { health, heardAtMs }: Heard): void {
+    const isContinued = before !== undefined && heardAtMs - before.heardAtMs < GAP_MS;
+    if (isContinued && before.health === health) return;
+    const since = this.#since.get(health.member);
+    const isAsFit = isContinued && since !== undefined && isFit(before.health) === isFit(health);
+    const isUnchanged = isAsFit && STATE.every((key) => before.health[key] === health[key]);
+    this.#since.set(health.member, {
+      fitMs: isAsFit ? since.fitMs : heardAtMs,
+      unchangedMs: isUnchanged ? since.unchangedMs : heardAtMs,
+    });
+  }
+
+  durationsOf(member: string): Pick<MemberObservation, 'fitMs' | 'unchangedMs'> {
+    const [heard, since] = [this.#heard.get(member), this.#since.get(member)];
+    const nowMs = this.#clock.monotonicMs();
+    if (!heard || !since || nowMs - heard.heardAtMs >= GAP_MS) return { fitMs: 0, unchangedMs: 0 };
+    const fitMs = isFit(heard.health) ? nowMs - since.fitMs : 0;
+    return { fitMs, unchangedMs: nowMs - since.unchangedMs };
   }
 
   /** How long the member has been disconnected; null while it is connected. */

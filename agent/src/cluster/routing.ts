@@ -55,7 +55,8 @@ export function routeOf(view: {
   };
   const primary = current === null ? null : health.of(current.primary);
   const isHeard = primary !== null && nowMs - primary.heardAtMs < PRIMARY_HEARD_WITHIN_MS + lateMs;
-  const serves = isHeard && primary.health.serving === state.epoch;
+  const { serving, keepsSessions, epoch } = primary?.health ?? {};
+  const serves = isHeard && (keepsSessions ? epoch : serving) === state.epoch;
   const open = view.caughtUp && state.phase === 'open' && serves;
   const running = peers
     .filter((p) => p.name !== current?.primary || activeSite !== undefined)

@@ -342,6 +342,7 @@ function order(
     isAvoided(p, eligible, preferences.election) ? 1 : 0,
     slowness(p),
     p.live ? 0 : 1,
+    p.hasSlowDisk ? 1 : 0,
     rankOf(preferences.election, p.member),
     -p.priority,
     countGtids(subtractGtids(p.content, p.executed)),

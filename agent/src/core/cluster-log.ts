@@ -30,6 +30,7 @@ export interface RevokeEntry {
   readonly kind: 'revoke';
   readonly epoch: number;
   readonly cause: string;
+  readonly reason?: FailoverRecord['reason'];
   /** The old and the new primary of a switchover; otherwise null. */
   readonly planned: { readonly from: string; readonly to: string } | null;
   /** When the failure was detected or the switchover disconnected clients, in Unix ms. */
@@ -326,6 +327,7 @@ function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {
     epoch: entry.epoch,
     kind: entry.planned !== null ? 'switchover' : from === null ? 'bootstrap' : 'failover',
     cause: entry.cause,
+    ...(entry.reason && { reason: entry.reason }),
     from,
     to: null,
     noticedAtMs: entry.noticedAtMs,

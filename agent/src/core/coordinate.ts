@@ -4,12 +4,10 @@
  */
 
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
-import type { HaSettings } from '@radondb/api/agent-protocol';
-import { drainTimeMs, type ElectionSettings } from '@radondb/api/agent-protocol';
+import { drainTimeMs } from '@radondb/api/agent-protocol';
 import { assertNever } from '@radondb/runtime';
 import { type Choice, choosePrimary, copierOf, type Promised } from './choose.ts';
 import {
-  type ClusterState,
   currentPrimaryship,
   lastOpened,
   type Primaryship,
@@ -18,8 +16,16 @@ import {
 } from './cluster-log.ts';
 import { crashDelayMs } from './crash-delay.ts';
 import { timeoutExtensionMs } from './lateness.ts';
+import type { LeaderDecision, LeaderView, MemberObservation } from './leader-view.ts';
 import { isKnownToDiffer, NON_PROMOTABLE_PATIENCE_MS } from './roles.ts';
 import { isMigrating, isStandby } from './site.ts';
+import {
+  canCommit,
+  hasSlowDisk,
+  judgeCommits,
+  replacementsOf,
+  spareHungPrimary,
+} from './stalled-primary.ts';
 import {
   fasterCandidate,
   RESTART_MS,
@@ -28,54 +34,7 @@ import {
   withCatchUp,
 } from './time-to-open.ts';
 
-/** The leader's current knowledge of one member. */
-export interface MemberObservation {
-  readonly health: MemberHealth | null;
-  /** The age of `health`. */
-  readonly reportAgeMs?: number;
-  /** The time since its last raft message or health report. */
-  readonly silentMs: number;
-  /** How long its raft connection has been down; null while connected, and for the leader. */
-  readonly disconnectedMs: number | null;
-  /** Its address refuses new connections, which means that its agent has exited. */
-  readonly gone?: boolean;
-  /** How long it has not reported that it serves the current epoch. */
-  readonly notServingMs: number;
-  /** The time since it stopped serving, by its own report. Used only to date the outage. */
-  readonly outageMs?: number;
-  /** The recent scheduling delay of its agent or of the leader (see lateness.ts). */
-  readonly lateMs?: number;
-}
-
-export interface LeaderView {
-  readonly self: string;
-  readonly state: ClusterState;
-  readonly leaderForMs: number;
-  /** The time since this agent was last cut off from a majority; absent if it never was. */
-  readonly reconnectedForMs?: number;
-  /** The time since this agent applied the current phase. */
-  readonly phaseForMs: number;
-  /** The time since a voter last reported a clone. The barrier may have to wait for that voter. */
-  readonly noCloneForMs: number;
-  /** The time since the elected member last reported progress, if it has. */
-  readonly noProgressForMs?: number;
-  /** How long the promises have been sufficient for an election; null if they are not. */
-  readonly choosableForMs: number | null;
-  readonly members: ReadonlyMap<string, MemberObservation>;
-  readonly promises: readonly Promised[];
-  /** Epochs begun since the last one that opened. */
-  readonly unopenedEpochs: number;
-  readonly founding: { readonly clusterId: string; readonly voters: readonly string[] };
-  readonly failover: HaSettings['failover'];
-  readonly election?: ElectionSettings | undefined;
-}
-
-export type LeaderDecision =
-  | { readonly do: 'found' }
-  | { readonly do: 'revoke'; readonly cause: string; readonly noticedAgoMs: number }
-  | { readonly do: 'elect'; readonly choice: Extract<Choice, { kind: 'elect' }> }
-  | { readonly do: 'transfer-leadership'; readonly to: string }
-  | { readonly do: 'wait'; readonly reason: string; readonly message: string };
+export type { LeaderDecision, LeaderView, MemberObservation };
 
 export interface CoordinationTimes {
   /** An agent is considered dead when its connection has been down for this long. */
@@ -114,6 +73,8 @@ export const COORDINATION_TIMES: CoordinationTimes = Object.freeze({
 const SLOW_PATIENCE_MS = 5_000;
 /** Long enough for a pod to move to another node. The cluster serves nothing yet. */
 const COPIER_PATIENCE_MS = 600_000;
+/** How long a voter that is down or unreachable is expected back from a restart. */
+const POD_RESTART_MS = 60_000;
 /** In one outage, a member is replaced by a faster one at most this often. */
 const MAX_OVERTAKES = 3;
 
@@ -163,9 +124,10 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   const planned = state.revoke?.planned ?? null;
   const sticky =
     view.failover.enabled || planned !== null ? null : (lastOpened(state)?.primary ?? null);
-  const promises = view.promises.map((p) =>
-    withCatchUp(p, view.members.get(p.member)?.health ?? null),
-  );
+  const promises = view.promises.map((p) => {
+    const health = view.members.get(p.member)?.health ?? null;
+    return { ...withCatchUp(p, health), hasSlowDisk: health !== null && hasSlowDisk(health) };
+  });
   const choice = choosePrimary(state, promises, {
     prefer: planned?.to ?? sticky,
     only: sticky,
@@ -174,33 +136,54 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   if (choice.kind !== 'elect') return explainWait(view, choice, times);
   // The switchover's target is ready. Voters that have not promised yet will follow it anyway.
   if (choice.member === planned?.to) return { do: 'elect', choice };
+  const chosen = promises.find((p) => p.member === choice.member) as Promised;
+  return awaitBetterCandidate(view, chosen, times) ?? { do: 'elect', choice };
+}
+
+function awaitBetterCandidate(
+  view: LeaderView,
+  chosen: Promised,
+  times: CoordinationTimes,
+): LeaderDecision | null {
+  const { state } = view;
+  const planned = state.revoke?.planned ?? null;
   const waited = view.choosableForMs ?? 0;
   const copier = absentCopier(view);
   if (copier !== null && waited < COPIER_PATIENCE_MS) {
     const message = `waiting up to ${COPIER_PATIENCE_MS / 60_000} minutes for ${copier}, which can continue its copy of the source`;
     return { do: 'wait', reason: 'MoreAnswers', message };
   }
-  const chosen = promises.find((p) => p.member === choice.member);
-  const drainMs = (chosen?.live === true ? timeToOpenMs(chosen) : null) ?? 0;
+  // A crash recovery takes longer than a late promise, and would commit the unacknowledged tail.
+  const running = !chosen.live && view.failover.enabled ? lateRunningVoters(view, times) : [];
+  if (running.length > 0 && waited < SLOW_PATIENCE_MS) return waitFor(running, SLOW_PATIENCE_MS);
+  const drainMs = (chosen.live ? timeToOpenMs(chosen) : null) ?? 0;
   // Its applier keeps running meanwhile, so waiting for a faster candidate costs nothing.
   const isSlow = drainMs > SIGNIFICANT_MS;
-  const differs = isKnownToDiffer(choice.member, state, view.election);
+  const differs = isKnownToDiffer(chosen.member, state, view.election);
   const awaited = expectedSoon(view, planned !== null || isSlow || differs);
   const isTargetComing = planned !== null && awaited.includes(planned.to);
-  const briefMs = briefPatienceMs(view, choice.member, times);
+  const briefMs = briefPatienceMs(view, chosen.member, times);
   const usualMs = isSlow ? Math.min(SLOW_PATIENCE_MS, Math.round(drainMs / 4)) : briefMs;
   // U3: a primary of another series makes an upgrade irreversible, which is worth a short wait.
-  const changesSeries = seriesDiffer(chosen?.series, state.series);
+  const changesSeries = seriesDiffer(chosen.series, state.series);
   const matchingMs = isTargetComing || changesSeries ? times.targetPatienceMs : usualMs;
   const patience = differs ? SLOW_PATIENCE_MS : matchingMs;
-  if (awaited.length > 0 && waited < patience) {
-    return {
-      do: 'wait',
-      reason: 'MoreAnswers',
-      message: `waiting ${patience} ms for ${awaited.join(', ')}`,
-    };
-  }
-  return { do: 'elect', choice };
+  return awaited.length > 0 && waited < patience ? waitFor(awaited, patience) : null;
+}
+
+function waitFor(voters: readonly string[], ms: number): LeaderDecision {
+  return {
+    do: 'wait',
+    reason: 'MoreAnswers',
+    message: `waiting ${ms} ms for ${voters.join(', ')}`,
+  };
+}
+
+function lateRunningVoters(view: LeaderView, times: CoordinationTimes): readonly string[] {
+  return reachableVoters(view, times)
+    .filter(({ mysqld, disk }) => mysqld === 'up' && disk !== 'failed')
+    .map(({ member }) => member)
+    .filter((name) => view.promises.every(({ member }) => member !== name));
 }
 
 function briefPatienceMs(
@@ -297,6 +280,9 @@ function overtaken(
       ({ member }) => member === primary || !isKnownToDiffer(member, view.state, view.election),
     );
   const elected = current.find(({ member }) => member === primary);
+  const isStuck = elected?.mysqld === 'hung' || elected?.disk === 'failed';
+  if (isStuck && canCommit(view.state, replacementsOf(view, primary)))
+    return `${elected.disk === 'failed' ? 'the volume' : 'mysqld'} of ${primary} stopped responding during its promotion`;
   if (elected?.mysqld === 'starting') {
     const running = current.filter(({ mysqld }) => mysqld === 'up');
     if (running.length < quorumOf(view.state.config.voters.length)) return null;
@@ -317,9 +303,16 @@ function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   if (current === null) return PRIMARY_IS_UP;
   const name = current.primary;
   const sight = view.members.get(name);
-  const failure = lossOf(view, name, times) ?? mysqldFailure(view, name, sight, times);
+  const loss = lossOf(view, name, times);
+  const failure = loss ?? mysqldFailure(view, name, sight, times);
   if (failure === null)
-    return deadlock(view, name, times) ?? leadershipToPrimary(view, name, sight);
+    return (
+      deadlock(view, name, times) ??
+      judgeCommits(view, name) ??
+      leadershipToPrimary(view, name, sight)
+    );
+  const spared = loss === null && sight?.health?.mysqld === 'hung' && spareHungPrimary(view, name);
+  if (spared) return spared;
   if (!view.failover.enabled && !canReopen(sight, times)) {
     return {
       do: 'wait',
@@ -363,13 +356,23 @@ function deadlock(
   if (view.members.get(primary)?.health?.hangs !== true) return null;
   const others = reachableVoters(view, times).filter(({ member }) => member !== primary);
   const clones = others.find(({ clones, donor = primary }) => clones && donor === primary);
-  // The mysqld of a cloning member runs on its old data.
-  const acknowledging = others.filter(
-    (health) => health.mysqld === 'up' || (health.clones && health.mysqld === 'starting'),
+  const acknowledging = view.state.config.voters.filter(
+    (name) => name !== primary && acknowledgesSoon(view.members.get(name), times),
   );
   if (clones === undefined || acknowledging.length >= view.state.config.w) return null;
   const cause = `deadlock: commits on ${primary} wait for ${clones.member}, whose clone waits for those commits`;
   return { do: 'revoke', cause, noticedAgoMs: 0 };
+}
+
+function acknowledgesSoon(sight: MemberObservation | undefined, times: CoordinationTimes): boolean {
+  if (!sight?.health) return false;
+  const { mysqld, clones, candidate, working } = sight.health;
+  if (!canReopen(sight, times))
+    return !clones && Math.max(sight.silentMs, sight.disconnectedMs ?? 0) < POD_RESTART_MS;
+  // The mysqld of a cloning member runs on its old data.
+  if (clones) return mysqld === 'up' || mysqld === 'starting';
+  const isRestarting = mysqld === 'starting' || sight.unchangedMs < POD_RESTART_MS;
+  return mysqld === 'up' || working === true || (candidate && isRestarting);
 }
 
 /** With failover off, a reachable primary can be reelected. A silent one resumes by itself. */

@@ -18,6 +18,7 @@ export interface Promised {
   readonly priority: number;
   /** The estimated time to apply `content` − `executed`. Absent: unknown. */
   readonly catchUpMs?: number;
+  readonly hasSlowDisk?: boolean;
   /** The MySQL series of its mysqld. Absent: unknown. */
   readonly series?: string;
 }

@@ -8,8 +8,8 @@ const SECTOR_BYTES = 512;
 const WRITTEN_SECTORS_FIELD = 6;
 
 export interface Volume {
-  /** Writes and syncs one block. */
-  probe(): Promise<void>;
+  /** Writes and syncs one block, and returns the milliseconds that the sync took. */
+  probe(): Promise<number>;
   /**
    * The bytes that the device has written so far, which also grow during a long sync. NFS, ZFS and
    * Btrfs have no such counter, so that of the process is used there.
@@ -33,7 +33,9 @@ export async function openVolume(directory: string): Promise<Volume> {
       // The block is overwritten in place, so it needs no free space.
       await using file = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
       await file.write(BLOCK);
+      const beganAtMs = performance.now();
       await file.datasync();
+      return performance.now() - beganAtMs;
     },
     writtenBytes(pid) {
       const sectors = readKernelFile(join(device, 'stat')).trim().split(/\s+/u)[
@@ -43,6 +45,12 @@ export async function openVolume(directory: string): Promise<Volume> {
       return Number(/^write_bytes: (\d+)$/mu.exec(readKernelFile(`/proc/${pid}/io`))?.[1] ?? 0);
     },
   };
+}
+
+/** What a process has read from and written to disks so far, or zero if that is unknown. */
+export function ioBytesOf(pid: number | null): number {
+  const counters = readKernelFile(`/proc/${pid}/io`).matchAll(/^(?:read|write)_bytes: (\d+)$/gmu);
+  return [...counters].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
 }
 
 /** Empty if it is missing. /proc and /sys never wait for the disk, whereas all libuv threads may. */

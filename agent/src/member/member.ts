@@ -50,7 +50,7 @@ import { type Stopwatch, stopwatch } from './stopwatch.ts';
 import { SupersededError } from './superseded-error.ts';
 import { drainClients } from './switchover/drain-clients.ts';
 import { drainReaders } from './switchover/drain-readers.ts';
-import { answerSwitchover, handOver, planSwitchover } from './switchover/switchover.ts';
+import { answerSwitchover, handOver, type Move, planSwitchover } from './switchover/switchover.ts';
 
 const IDLE_MS = 250;
 const RETRY_MS = { baseMs: 50, maxMs: 5_000 };
@@ -134,26 +134,35 @@ export class Member {
   }
 
   /** @throws SwitchoverRefusedError */
-  async switchover(request: SwitchoverRequest, signal: AbortSignal): Promise<SwitchoverAnswer> {
-    return await this.#switchOver(request, signal).finally(() => {
+  async switchover(
+    request: SwitchoverRequest,
+    signal: AbortSignal,
+    move?: Move,
+  ): Promise<SwitchoverAnswer> {
+    return await this.#switchOver(request, signal, move).finally(() => {
       this.#context.switchoverState.divertIdleSessions(Number.NEGATIVE_INFINITY);
       this.#onChange();
     });
   }
 
-  async #switchOver(request: SwitchoverRequest, signal: AbortSignal): Promise<SwitchoverAnswer> {
+  async #switchOver(
+    request: SwitchoverRequest,
+    signal: AbortSignal,
+    move?: Move,
+  ): Promise<SwitchoverAnswer> {
     const context = this.#context;
     const movesLead = isStandby(context.cluster.state);
     const to = await (movesLead ? chooseNextLead : planSwitchover)(
       context,
       request,
       this.#onChange,
+      move,
     );
     const { epoch, took } = movesLead
       ? { took: stopwatch(context.clock), epoch: await this.inTurn(() => moveLead(context, to)) }
       : await this.withoutClients(`switching over to ${to}`, async (took) => ({
           took,
-          epoch: await handOver(context, to, took),
+          epoch: await handOver(context, to, took, move),
         }));
     await context.cluster.until((s) => s.phase === 'open' && s.epoch >= epoch, signal);
     return answerSwitchover(context, to, took);

@@ -54,7 +54,7 @@ class ReportedMetrics implements AgentMetrics {
   #countedEpoch: number | null = null;
 
   update(report: MemberReport, extra: AgentMetricsExtra = {}): void {
-    const { log, raft } = report;
+    const { log, raft, commitLatencyMs, syncLatencyMs } = report;
     this.#gauge('epoch', log.epoch);
     this.#gauge('promise', report.promise);
     this.#gauge('primary', Number(report.role === 'primary'));
@@ -63,6 +63,8 @@ class ReportedMetrics implements AgentMetrics {
     this.#gauge('amnesiac', Number(report.amnesiac));
     this.#gauge('errant', Number(report.errant !== null));
     this.#gauge('commitsHang', Number(report.commitsHang === true));
+    this.#gauge('commitLatency', commitLatencyMs === undefined ? null : commitLatencyMs / 1_000);
+    this.#gauge('syncLatency', syncLatencyMs === undefined ? null : syncLatencyMs / 1_000);
     this.#gauge('voters', log.voters.length);
     this.#gauge('acknowledgementsRequired', log.w);
     this.#gauge('raftTerm', raft.term);

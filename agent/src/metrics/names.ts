@@ -41,7 +41,15 @@ export const METRICS = Object.freeze({
   ],
   commitsHang: [
     'radondb_commits_hang',
-    '1 while commits of this primary wait and none is acknowledged.',
+    '1 while no commit has been able to finish on this primary for 10 s.',
+  ],
+  commitLatency: [
+    'radondb_commit_latency_seconds',
+    'Estimated duration of a commit on this primary: two syncs, the flow control delay and the wait for acknowledgements.',
+  ],
+  syncLatency: [
+    'radondb_disk_sync_latency_seconds',
+    'Median duration of the last five test syncs on the volume of this member.',
   ],
   voters: ['radondb_voters', 'Members that vote and acknowledge.'],
   acknowledgementsRequired: [

@@ -56,6 +56,10 @@ function oldestDdlQuery(ownUsers: readonly string[]): string {
     ORDER BY t.PROCESSLIST_TIME DESC LIMIT 1`;
 }
 
+/** DDL stays in the commit stage while it removes files, which blocks no other commit. */
+const DDL_THREADS = `SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks
+  WHERE OBJECT_TYPE = 'BACKUP LOCK' AND OWNER_THREAD_ID IS NOT NULL`;
+
 /** Reads a whole observation in one round trip. */
 export function observationQuery(ownUsers: readonly string[]): string {
   const variables = READ_VARIABLES.flatMap((name) => [quote(name), `@@GLOBAL.${name}`]).join(', ');
@@ -77,6 +81,11 @@ export function observationQuery(ownUsers: readonly string[]): string {
       FROM performance_schema.replication_applier_status_by_worker
       WHERE CHANNEL_NAME = '' AND APPLYING_TRANSACTION <> '' AND APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP > '1970-01-02') AS behind,
     (SELECT COUNT(*) FROM performance_schema.processlist p WHERE ${isClient(ownUsers)}) AS clients,
+    IF(@@GLOBAL.super_read_only, NULL, (SELECT JSON_ARRAYAGG(PROCESSLIST_ID) FROM performance_schema.threads
+      WHERE PROCESSLIST_STATE = 'waiting for handler commit' AND PROCESSLIST_USER NOT IN (${ownUsers.map(quote).join(', ')})
+        AND THREAD_ID NOT IN (${DDL_THREADS}))) AS committing,
+    IF(@@GLOBAL.super_read_only, 0, (SELECT SUM_NUMBER_OF_BYTES_WRITE FROM performance_schema.file_summary_by_event_name
+      WHERE EVENT_NAME = 'wait/io/file/sql/binlog')) AS binlog_bytes,
     (${oldestDdlQuery(ownUsers)}) AS ddl,
     GTID_SUBTRACT(COALESCE((SELECT RECEIVED_TRANSACTION_SET FROM performance_schema.replication_connection_status
       WHERE CHANNEL_NAME = ''), ''), @@GLOBAL.gtid_executed) = '' AS applied_all,
@@ -113,6 +122,8 @@ export function observationOf(row: RowDataPacket, gate: RelayGate | null): Mysql
     superReadOnly: on('super_read_only'),
     offline: on('offline_mode'),
     connections: Number(row['clients']),
+    committing: numbers(row['committing']),
+    binlogBytes: Number(row['binlog_bytes'] ?? 0),
     dirtyBytes: Number(status['Innodb_buffer_pool_bytes_dirty'] ?? 0),
     ...ddlOf(row),
     source: host === '' ? null : source,
@@ -139,6 +150,8 @@ export function observationOf(row: RowDataPacket, gate: RelayGate | null): Mysql
       waitSessions: Number(status['Rpl_semi_sync_source_wait_sessions'] ?? 0),
       unacknowledgedCommits: Number(status['Rpl_semi_sync_source_no_tx'] ?? 0),
       acknowledgedCommits: Number(status['Rpl_semi_sync_source_yes_tx'] ?? 0),
+      waits: Number(status['Rpl_semi_sync_source_tx_waits'] ?? 0),
+      waitedMs: Number(status['Rpl_semi_sync_source_tx_wait_time'] ?? 0) / 1_000,
       replicaEnabled: on('rpl_semi_sync_replica_enabled'),
       replicaActive,
     },
@@ -201,6 +214,11 @@ export function text(value: unknown): string {
 
 function nullableText(value: unknown): string | null {
   return value === null || value === undefined ? null : String(value);
+}
+
+function numbers(value: unknown): readonly number[] {
+  const parsed: unknown = typeof value === 'string' ? JSON.parse(value) : value;
+  return Array.isArray(parsed) ? parsed.map(Number) : [];
 }
 
 function record(value: unknown): Readonly<Record<string, unknown>> {

@@ -155,7 +155,15 @@ export function aHealth(change: Partial<MemberHealth> = {}): MemberHealth {
 }
 
 export function aSight(change: Partial<MemberObservation> = {}): MemberObservation {
-  return { health: aHealth(), silentMs: 50, disconnectedMs: null, notServingMs: 50, ...change };
+  return {
+    health: aHealth(),
+    silentMs: 50,
+    disconnectedMs: null,
+    notServingMs: 50,
+    fitMs: 60_000,
+    unchangedMs: 60_000,
+    ...change,
+  };
 }
 
 /** A is the raft leader and serves epoch 1. */

@@ -4,16 +4,24 @@ import { setImmediate as settle } from 'node:timers/promises';
 import { TwoSlotFile } from '../../src/disk/two-slot-file.ts';
 import { Findings } from '../../src/member/findings.ts';
 import { DiskProbe } from '../../src/member/health/disk-probe.ts';
+import { ObservedState } from '../../src/member/health/state.ts';
 import { WriteErrors } from '../../src/member/health/write-errors.ts';
 import { gtids, revoke } from '../core/builders.ts';
-import { aMember, eventually, SILENT } from './fakes/a-member.ts';
+import { aMember, CLOCK, eventually, SILENT } from './fakes/a-member.ts';
 
 const failure = (code) => Object.assign(new Error(code), { code });
 
 function aProbe(probe, bytesPerSecond = 0, findings = new Findings(SILENT)) {
   let written = 0;
   const volume = { probe, writtenBytes: () => written };
-  const disk = new DiskProbe({ findings, log: SILENT, server: { pid: 1 } }, volume, () => {});
+  const context = {
+    findings,
+    log: SILENT,
+    server: { pid: null },
+    clock: CLOCK,
+    observed: new ObservedState(),
+  };
+  const disk = new DiskProbe(context, volume, () => {});
   disk.round();
   return async function reasonAfter(seconds) {
     await settle();

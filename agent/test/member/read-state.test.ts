@@ -128,3 +128,11 @@ test('a replica whose applier has failed is not the fallback, but makes the prim
     assert.equal(offers(), expected);
   }
 });
+
+test('an isolated replica stops serving reads after 8 s, even without lag', async (t) => {
+  const { offers } = await aReplica(t);
+  assert.deepEqual(
+    [offers(), offers(7_000, { B: 1 }), offers(9_000, { B: 1 })],
+    ['synced', 'synced', 'nothing'],
+  );
+});

@@ -55,6 +55,29 @@ const memberHealthSchema = Type.Object({
   donor: Type.Optional(text),
   /** Commits are waiting on this primary, and none has been acknowledged for 10 s. */
   hangs: Type.Optional(flag),
+  /** No commit has been able to finish on this primary for at least 10 s. */
+  commitWait: Type.Optional(
+    Type.Object({
+      forMs: count,
+      lacksAcknowledgements: flag,
+      /** Neither the size of the waiting transactions nor a busy disk explains the wait. */
+      isOverdue: flag,
+    }),
+  ),
+  /** For how long this primary has been paused for more than half of the time. */
+  mostlyPausedMs: Type.Optional(count),
+  /** It has had no contact with a majority at some time in the last 30 s. */
+  wasIsolated: Type.Optional(flag),
+  /** It is a hung primary, and stays in the route until its epoch ends. */
+  keepsSessions: Type.Optional(flag),
+  /** The median or the last duration of a sync on its volume, whichever is longer, rounded up. */
+  syncMs: Type.Optional(count),
+  /** A sync on its volume is overdue, or the volume has failed its write check. */
+  disk: Type.Optional(Type.Union([Type.Literal('waiting'), Type.Literal('failed')])),
+  /** Its disk is full, it is shutting down, or it is amnesiac. */
+  impaired: Type.Optional(flag),
+  /** Its receiver cannot connect to the primary. `all`: no other voter's mysqld answers it either. */
+  cutOff: Type.Optional(Type.Union([Type.Literal('primary'), Type.Literal('all')])),
   /** While `mysqld` is `hung`: for how long, including the time that it took to detect that. */
   hungForMs: Type.Optional(count),
   /** Changes with the hosts of this member's accounts. Absent: they must be polled. */

@@ -75,6 +75,8 @@ const failoverRecordSchema = Type.Object({
     Type.Literal('switchover'),
   ]),
   cause: text,
+  /** Set if the agents moved a primary that was still responding. */
+  reason: Type.Optional(Type.Union([Type.Literal('CommitsStalled'), Type.Literal('SlowDisk')])),
   /** The cluster was recovered from one member's data, so acknowledged writes may be lost. */
   recovered: Type.Optional(flag),
   /** Null at bootstrap. */
@@ -229,8 +231,13 @@ const memberReportSchema = Type.Object({
   leaving: Type.Optional(Type.Boolean()),
   /** It is in a long step, which `why` describes. Its own agent ends a step that stalls. */
   working: Type.Optional(flag),
-  /** It is the primary, and its commits are waiting without being acknowledged. */
+  /** It is the primary, and no commit has been able to finish for 10 s. */
   commitsHang: Type.Optional(flag),
+  /** Those commits do not wait for acknowledgements. */
+  commitsWaitInServer: Type.Optional(flag),
+  /** Only from the primary. */
+  commitLatencyMs: Type.Optional(amount),
+  syncLatencyMs: Type.Optional(amount),
   /** The source of the clone that this member is taking, until the copy has replaced its data. */
   donor: Type.Optional(text),
   /** Only from voters that are not the open primary, and not from agents that do not measure it. */

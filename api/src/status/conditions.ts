@@ -83,18 +83,25 @@ function whileOpen(view: ClusterView, log: LogReport): ConditionDraft {
     const message = `This site is a standby and serves only reads. Send writes to the site ${view.site.active}.`;
     return { type, status: 'False', reason: R.standby, message };
   }
-  if (view.members.get(log.primary ?? '')?.commitsHang === true) {
+  const primary = view.members.get(log.primary ?? '');
+  const obstacle = electionObstacle(view);
+  const held =
+    obstacle?.reason === R.primaryStalled ? ` No failover yet: ${obstacle.message}.` : '';
+  if (primary?.commitsHang && !primary.commitsWaitInServer) {
     const others = log.voters.filter((name) => name !== log.primary && !view.ready.includes(name));
-    const message = `Commits on ${log.primary} are waiting for acknowledgements from ${log.w} of the other voters: ${describeMembers(view, others) || 'see radondb logs'}.`;
+    const message = `Commits on ${log.primary} are waiting for acknowledgements from ${log.w} of the other voters: ${describeMembers(view, others) || 'see radondb logs'}.${held}`;
     return { type, status: 'False', reason: R.commitsHang, message };
   }
   const refused = loginsRefused(view, [log.primary ?? '']);
   if (refused !== null) return { type, status: 'False', ...refused };
-  const primary = view.members.get(log.primary ?? '');
   const saturated = primary?.findings.find(({ reason }) => reason === R.diskSaturated);
   if (saturated !== undefined) {
     const message = `Writes are delayed: ${saturated.message}.`;
     return { type, status: 'False', reason: R.diskSaturated, message };
+  }
+  if (primary?.commitsHang) {
+    const message = `No commit has finished on ${log.primary} for over 10 s. It is writing a large transaction, or its binlog is stuck: see radondb top, and check its volume.${held}`;
+    return { type, status: 'False', reason: R.commitsHang, message };
   }
   if (primary?.logins?.clients === 'needs-writes') {
     const message = `${log.primary} is read-only and refuses clients, because init_connect writes. Remove init_connect or spec.readOnly.`;

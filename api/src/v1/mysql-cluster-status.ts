@@ -43,6 +43,14 @@ const memberSchema = Type.Object(
         description: 'Replication lag in milliseconds. Omitted on the primary and when unknown.',
       }),
     ),
+    syncLatencyMs: Type.Optional(
+      Type.Number({ description: 'Median duration of a sync on its volume, in milliseconds.' }),
+    ),
+    commitLatencyMs: Type.Optional(
+      Type.Number({
+        description: 'Estimated duration of a commit, in milliseconds. Only on the primary.',
+      }),
+    ),
     errant: Type.Optional(
       text('Errant GTIDs: transactions that are not part of the history of the cluster.'),
     ),

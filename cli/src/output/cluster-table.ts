@@ -4,6 +4,7 @@ import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
 import type { Terminal } from '../terminal.ts';
 import { binlogLines } from './binlog-lines.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
+import { latencyLines } from './latency-lines.ts';
 import { cutOverWarnings, migrationSummary } from './migration-lines.ts';
 import { recoverableOf } from './recoverable.ts';
 import { siteSummary } from './site-lines.ts';
@@ -32,6 +33,7 @@ const NOTICES = [
 const BLOCKED = [
   ...['NoCandidate', 'Incomparable', 'NoQuorum', 'NoFenceQuorum', 'NoDataQuorum', 'CannotPromise'],
   ...['FailoverDisabled', 'FailoverDelay', 'WaitingForOtherSite', CONDITION_REASONS.commitsHang],
+  CONDITION_REASONS.primaryStalled,
 ];
 
 /** A cluster as lines of text: its members, and what is not well with it. */
@@ -52,6 +54,7 @@ export function clusterLines(
     ...(isRunning ? migrationSummary(cluster.status?.migration) : []),
     ...countdownOf(cluster, terminal),
     ...(isRunning ? failoverEstimateOf(cluster, terminal) : []),
+    ...(isRunning ? latencyLines(cluster, terminal) : []),
     ...uncleanShutdownOf(cluster, terminal),
     ...recoverableOf(cluster, terminal),
     ...lastChangeOf(view.cluster, terminal),
@@ -141,6 +144,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
       ([
         'DiskSpace',
         'DiskHealthy',
+        'DiskSlow',
         'RelayLogIntact',
         'RelayLogGate',
         'VolumeCurrent',

@@ -6,6 +6,7 @@ import { isTrue } from '@radondb/box';
 import { binlogLines } from '../output/binlog-lines.ts';
 import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from '../output/cluster-table.ts';
 import { failoverEstimateOf } from '../output/failover-estimate.ts';
+import { latencyLines } from '../output/latency-lines.ts';
 import { migrationSummary } from '../output/migration-lines.ts';
 import { recoverableOf } from '../output/recoverable.ts';
 import { siteSummary } from '../output/site-lines.ts';
@@ -43,6 +44,7 @@ export function kubeClusterLines(
     ...whyLines(cluster, complaints, terminal),
     ...operationLines(cluster, terminal),
     ...failoverEstimateOf(cluster, terminal),
+    ...latencyLines(cluster, terminal),
     ...uncleanShutdownOf(cluster, terminal),
     ...storageLineOf(cluster, terminal),
     ...recoverableOf(cluster, terminal),

@@ -194,8 +194,8 @@ rules:
               labels:
                 severity: critical
               annotations:
-                summary: "Commits of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} are blocked: too few members acknowledge them"
-                description: The primary is up, but too few replicas are connected. Run kubectl radondb status to see which, and bring one back.
+                summary: Commits of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} are blocked
+                description: The primary is up, but too few replicas acknowledge its commits, or they are stuck on its volume. Run kubectl radondb status to see which.
                 runbook: docs/runbook/availability.md#radondbcommitshang
             - alert: RadonDBWritesUnacknowledged
               expr: increase(radondb_semi_sync_unsafe_commits_total[1h]) > 0

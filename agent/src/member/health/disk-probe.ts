@@ -2,10 +2,12 @@
  * Checks that the member's volume completes a synced write. An idle replica writes nothing else, so
  * a broken volume would otherwise be found only by the election that needs it.
  */
-import { DISK_CONDITION } from '@radondb/api/status';
+import { DISK_CONDITION, SLOW_DISK_CONDITION } from '@radondb/api/status';
 import { tick } from '@radondb/runtime';
+import type { SyncLatency } from '../../core/slow-disk.ts';
+import { SLOW_SYNC_MS } from '../../core/stalled-primary.ts';
 import { DISK_HUNG, type DiskFault, faultOf } from '../../disk/disk-fault.ts';
-import type { Volume } from '../../disk/volume.ts';
+import { ioBytesOf, type Volume } from '../../disk/volume.ts';
 import type { Needs } from '../context.ts';
 
 /** Time is counted in rounds, so that a stall of the agent is not blamed on the disk. */
@@ -20,19 +22,17 @@ const SUCCESSES_TO_CLEAR = 2;
 /** The volume has answered, or was not asked. SpaceGuard reports a full one. */
 const NO_FAULTS: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE', 'ENOMEM']);
 
+type Context = Needs<'clock' | 'findings' | 'log' | 'observed' | 'server'>;
+
 export class DiskProbe {
-  readonly #context: Needs<'findings' | 'log' | 'server'>;
+  readonly #context: Context;
   readonly #volume: Volume;
   readonly #onError: (error: unknown) => void;
   /** There is at most one, because a hung probe blocks a libuv thread. */
   #running: { rounds: number; idleRounds: number; writtenBytes: number | null } | null = null;
   #successes = 0;
 
-  constructor(
-    context: Needs<'findings' | 'log' | 'server'>,
-    volume: Volume,
-    onError: (error: unknown) => void,
-  ) {
+  constructor(context: Context, volume: Volume, onError: (error: unknown) => void) {
     this.#context = context;
     this.#volume = volume;
     this.#onError = onError;
@@ -61,10 +61,12 @@ export class DiskProbe {
   }
 
   async #probe(): Promise<void> {
-    const { findings, log } = this.#context;
+    const { clock, findings, log, observed, server } = this.#context;
+    const begun = { atMs: clock.monotonicMs(), ioBytes: ioBytesOf(server.pid) };
+    observed.recordSyncing(begun.atMs);
     this.#running = { rounds: 0, idleRounds: 0, writtenBytes: null };
     try {
-      await this.#volume.probe();
+      this.#reportLatency(observed.recordSync({ ...begun, tookMs: await this.#volume.probe() }));
     } catch (error) {
       if (!NO_FAULTS.has((error as NodeJS.ErrnoException).code)) {
         this.#report(faultOf(error));
@@ -73,11 +75,20 @@ export class DiskProbe {
       }
     } finally {
       this.#running = null;
+      observed.recordSyncing(null);
     }
     this.#successes += 1;
     if (this.#successes < SUCCESSES_TO_CLEAR || !findings.has(DISK_CONDITION)) return;
     findings.clear(DISK_CONDITION);
     log.info({}, 'the volume completes writes again');
+  }
+
+  #reportLatency({ medianMs, samples }: SyncLatency): void {
+    const { findings } = this.#context;
+    if (medianMs >= SLOW_SYNC_MS && samples.length > 2) {
+      const message = `its volume takes ${Math.round(medianMs)} ms for each sync, so it is overloaded or degraded`;
+      findings.report({ type: SLOW_DISK_CONDITION, status: 'True', reason: 'SlowSyncs', message });
+    } else findings.clear(SLOW_DISK_CONDITION);
   }
 
   #report(fault: DiskFault): void {

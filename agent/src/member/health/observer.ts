@@ -1,11 +1,14 @@
 /** Reads the status of mysqld twice a second, and passes it to the checks of the current role. */
 import { tick } from '@radondb/runtime';
+import { PauseShare } from '../../core/pause-share.ts';
 import { isMigrating, upstreamOf } from '../../core/site.ts';
 import type { MemberContext } from '../context.ts';
 import { liveEpoch } from '../epoch-mark.ts';
 import { PrimaryChecks } from '../primary/checks.ts';
+import { CommitSampler } from '../primary/commits.ts';
 import { observeApplier } from '../repair/stopped-applier.ts';
 import { ReplicaChecks } from '../replica/checks.ts';
+import { CutOffCheck } from '../replica/cut-off.ts';
 import { updateLag } from '../replica/lag.ts';
 import { confirmEpoch } from '../replica/read-state.ts';
 import { isLead, servingEpoch } from '../roles.ts';
@@ -20,6 +23,9 @@ export class Observer {
   readonly #guardWrites: () => Promise<void>;
   readonly #primary: PrimaryChecks;
   readonly #replica: ReplicaChecks;
+  readonly #commits: CommitSampler;
+  readonly #cutOff: CutOffCheck;
+  readonly #pauses = new PauseShare();
   #guarding = false;
   #rounds = 0;
 
@@ -29,13 +35,18 @@ export class Observer {
     this.#guardWrites = guardWrites;
     this.#primary = new PrimaryChecks(context);
     this.#replica = new ReplicaChecks(context, onChange);
+    this.#commits = new CommitSampler(context);
+    this.#cutOff = new CutOffCheck(context);
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    const { clock, observed, server, supervisor } = this.#context;
     while (!signal.aborted) {
       this.#guard();
-      if (this.#context.server.state === 'up' && !this.#context.supervisor.isPaused)
-        await this.#round();
+      confirmEpoch(this.#context);
+      const pausedMs = servingEpoch(this.#context) === null ? null : supervisor.pausedMs;
+      observed.recordPauses(this.#pauses.note(clock.monotonicMs(), pausedMs));
+      if (server.state === 'up' && !supervisor.isPaused) await this.#round();
       await tick(INTERVAL_MS, signal);
     }
   }
@@ -69,7 +80,8 @@ export class Observer {
       observed.record(seen);
       observed.sampled.ring();
       updateLag(this.#context);
-      confirmEpoch(this.#context);
+      this.#commits.sample(seen);
+      this.#cutOff.run();
       observeApplier(this.#context, seen);
       // The setting was changed at run time.
       if (file.record.syncsRelayLog === true && !seen.syncsRelayLog)

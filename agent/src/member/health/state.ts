@@ -1,8 +1,10 @@
-import { equalGtids } from '@radondb/api';
+import { equalGtids, type MemberHealth } from '@radondb/api';
 import type { DisconnectionReason } from '@radondb/api/agent-protocol';
 import type { Disconnections } from '@radondb/proxy';
 import { Bell } from '@radondb/runtime';
+import type { CommitWatch } from '../../core/commit-watch.ts';
 import type { SpaceVerdict } from '../../core/disk-space.ts';
+import { type SyncLatency, type SyncSample, withSync } from '../../core/slow-disk.ts';
 import type { MysqlObservation } from '../../ports.ts';
 
 /** What the probes last saw of mysqld and its disk. Times are monotonic milliseconds. */
@@ -17,6 +19,15 @@ export class ObservedState {
   hungSinceMs: number | null = null;
   /** Since when commits have been waiting without any being acknowledged. */
   blockedSinceMs: number | null = null;
+  /** Null unless this member serves as the primary. */
+  commits: CommitWatch | null = null;
+  /** The average wait for acknowledgements between the last two observations. */
+  acknowledgementMs = 0;
+  syncLatency: SyncLatency | null = null;
+  /** When the disk probe that has not returned yet began. */
+  syncingSinceMs: number | null = null;
+  mostlyPausedMs: number | null = null;
+  cutOff: MemberHealth['cutOff'];
   space: SpaceVerdict = 'enough';
   readonly #disconnections: Disconnections;
 
@@ -26,6 +37,7 @@ export class ObservedState {
 
   record(observation: MysqlObservation | null): void {
     this.observation = observation;
+    if (observation === null) this.commits = null;
     this.lastDdl = observation === null ? [] : [...this.lastDdl.slice(-3), observation.ddl];
   }
 
@@ -40,6 +52,28 @@ export class ObservedState {
   recordLiveness(hung: boolean, askedAtMs: number | null): void {
     this.hung = hung;
     this.hungSinceMs = hung ? askedAtMs : null;
+  }
+
+  recordCommits(commits: CommitWatch | null, acknowledgementMs: number): void {
+    this.commits = commits;
+    this.acknowledgementMs = acknowledgementMs;
+  }
+
+  recordSyncing(sinceMs: number | null): void {
+    this.syncingSinceMs = sinceMs;
+  }
+
+  recordSync(sample: SyncSample): SyncLatency {
+    this.syncLatency = withSync(this.syncLatency, sample);
+    return this.syncLatency;
+  }
+
+  recordPauses(mostlyPausedMs: number | null): void {
+    this.mostlyPausedMs = mostlyPausedMs;
+  }
+
+  recordCutOff(cutOff: MemberHealth['cutOff']): void {
+    this.cutOff = cutOff;
   }
 
   recordSpace(space: SpaceVerdict): void {

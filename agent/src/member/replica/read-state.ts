@@ -23,9 +23,12 @@ export function readStateOf(context: MemberContext): ReadState {
   if (refusesLogins(context) || hasDiskFault(context)) return 'closed';
   const restricted = kept && restrictionOf(context, kept);
   if (restricted !== null) return restricted;
-  if (delayOf(cluster.state, config.member) > 0 || isFreshEnough(context)) return 'serving';
+  if (delayOf(cluster.state, config.member) > 0) return 'serving';
   // An isolated member may have missed an election that made its transactions void.
   const isIsolated = clock.monotonicMs() - replicaState.epochConfirmedAtMs > PAUSE_LIMITS.keepMs;
+  // With fewer voters, every election includes the last primary.
+  if (isIsolated && cluster.state.config.voters.length > 2) return 'closed';
+  if (isFreshEnough(context)) return 'serving';
   if (isIsolated || otherSite.isTooFarBehind() || !isLagMeasured(context)) return 'closed';
   const isExempt = kept?.wasFresh === true && cluster.state.phase !== 'open';
   return isExempt && config.readFallback !== undefined ? 'serving' : 'lagging';

@@ -41,6 +41,7 @@ import { uncleanStopFindings } from '../supervisor/stop.ts';
 import { isSwitchingOver } from '../switchover/drain-clients.ts';
 import { areIdleSessionsLeaving } from '../switchover/drain-idle.ts';
 import { areReadersLeaving } from '../switchover/drain-readers.ts';
+import { commitReport, fitnessFields } from './fitness.ts';
 
 export function describeHealth(
   context: MigrationContext,
@@ -69,6 +70,7 @@ export function describeHealth(
     ...(observed.hung && observed.hungSinceMs !== null
       ? { hungForMs: Math.round(context.clock.monotonicMs() - observed.hungSinceMs) }
       : {}),
+    ...fitnessFields(context),
     ...workingField(context),
     ...backlogField(context),
     ...seriesField(context),
@@ -215,7 +217,7 @@ export function describeMember(
     ...historyReport(context),
     ...(switchoverState.isTerminating ? { leaving: true } : {}),
     ...(isDraining(context) && { draining: true }),
-    ...(isHanging(context) ? { commitsHang: true } : {}),
+    ...commitReport(context),
     ...workingField(context),
     ...backlogField(context),
     ...(primaryState.flow.isActive ? { throttleDelayMs: primaryState.flow.delayMs } : {}),

@@ -22,8 +22,9 @@ import {
   matchesPrimary,
   rankOf,
 } from '@radondb/api/agent-protocol';
+import { SLOW_DISK_CONDITION } from '@radondb/api/status';
 import { everyOne } from '@radondb/runtime';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryship, type RevokeEntry } from '../../core/cluster-log.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { rotateBinlog } from '../election/promote.ts';
 import { otherVoters, reportsOf } from '../peer-reports.ts';
@@ -51,6 +52,9 @@ const CAUGHT_UP_MS = 40;
 const ROLE_LAG_MS = 2_000;
 const LAGGING_RANK = 3;
 
+/** Why the agent switches over on its own. It has then decided about long transactions too. */
+export type Move = Pick<RevokeEntry, 'cause' | 'reason'>;
+
 /** The switchover did not start, was canceled, or did not promote its target. */
 export class SwitchoverRefusedError extends Error {
   override readonly name = 'SwitchoverRefusedError';
@@ -72,6 +76,7 @@ export async function planSwitchover(
   context: MemberContext,
   request: SwitchoverRequest,
   announce: () => void = () => {},
+  move?: Move,
 ): Promise<string> {
   const { cluster, config } = context;
   if (cluster.state.phase !== 'open' || !isElected(context) || servingEpoch(context) === null)
@@ -88,7 +93,7 @@ export async function planSwitchover(
   if (others.length === 0)
     throw new SwitchoverRefusedError('there is no other voter to switch over to');
   const [problems, reports] = await Promise.all([
-    longStatements(context),
+    move ? ([] as string[]) : longStatements(context),
     reportsOf(context, others),
   ]);
   const objections = new Map([
@@ -120,7 +125,8 @@ export async function planSwitchover(
     lagOf(report) > ROLE_LAG_MS ? LAGGING_RANK : rankOf(config.election, report.member);
   const byLag = (request.to === null ? withSameRows(context, eligible) : eligible).toSorted(
     (a, b) =>
-      lacksRows(a) - lacksRows(b) ||
+      has(a, 'TablesEmptied') - has(b, 'TablesEmptied') ||
+      has(a, SLOW_DISK_CONDITION) - has(b, SLOW_DISK_CONDITION) ||
       rank(a) - rank(b) ||
       coldnessOf(a.warmth) - coldnessOf(b.warmth) ||
       lagOf(a) - lagOf(b),
@@ -194,9 +200,9 @@ function withSameRows(
   );
 }
 
-/** A sort key: 1 for a member whose tables a clone has emptied. */
-function lacksRows(report: MemberReport): number {
-  return report.findings?.some(({ type }) => type === 'TablesEmptied') ? 1 : 0;
+/** A sort key: 1 for a member with such a finding. */
+function has(report: MemberReport, finding: string): number {
+  return report.findings?.some(({ type }) => type === finding) ? 1 : 0;
 }
 
 /** A replica that has not caught up once has an unknown lag, and sorts last. */
@@ -248,6 +254,7 @@ export async function handOver(
   context: MemberContext,
   to: string,
   took: Stopwatch,
+  move?: Move,
 ): Promise<number> {
   const { server, cluster, clock, config, switchoverState } = context;
   const { epoch } = cluster.state;
@@ -267,6 +274,7 @@ export async function handOver(
       kind: 'revoke' as const,
       epoch: epoch + 1,
       cause: `switchover from ${config.member} to ${to}`,
+      ...move,
       planned: { from: config.member, to },
       noticedAtMs: took.beganAtMs,
       atMs: clock.unixMs(),

@@ -1,12 +1,16 @@
 /** A simulated agent's in-memory state about its peers and its work as raft leader. */
 
 import { HealthTable } from '../../../src/cluster/health-table.ts';
+import type { CommitWatch } from '../../../src/core/commit-watch.ts';
 import { Isolation } from '../../../src/core/isolation.ts';
+import type { SyncLatency } from '../../../src/core/slow-disk.ts';
 import type { Job } from '../model/node.ts';
 
 export class AgentMemory {
   /** When this primary's commits began to wait. */
   waitingSince: number | null = null;
+  commits: CommitWatch | null = null;
+  latency: SyncLatency | null = null;
   readonly health: HealthTable;
   readonly isolation = new Isolation();
   leaderSince: number | null = null;

@@ -15,6 +15,7 @@ import { awaitsNoOps } from '../model/no-ops.ts';
 import type { Node } from '../model/node.ts';
 import { SOUND } from '../model/rules.ts';
 import { checkSeries } from '../model/upgrade.ts';
+import { grayHealthOf } from './gray.ts';
 import type { ProtocolWorld } from './world.ts';
 
 const ANSWER_FRESH_MS = 3_000;
@@ -56,6 +57,7 @@ export function reports(world: ProtocolWorld, node: Node, always: boolean): void
   const said = `${health.epoch} ${health.serving} ${health.paused} ${health.mysqld} ${health.candidate}`;
   if (!always && said === agent.said) return;
   agent.said = said;
+  Object.assign(health, grayHealthOf(world, node));
   agent.health.hear(health);
   for (const other of world.nodes)
     if (other !== node) world.tell(node, other, () => world.agent(other).health.hear(health));
@@ -167,6 +169,7 @@ function sightOf(world: ProtocolWorld, node: Node, of: Node): MemberObservation 
       told === null ? Number.POSITIVE_INFINITY : world.now - told.heardAtMs,
     ),
     disconnectedMs: own ? null : health.disconnectedMs(of.name, world.connected(of)),
+    ...health.durationsOf(of.name),
     notServingMs: health.notServingMs(of.name, node.state.epoch),
   };
 }
@@ -192,9 +195,9 @@ function decides(world: ProtocolWorld, node: Node): void {
       return;
     case 'revoke': {
       const epoch = state.epoch + 1;
-      const { cause } = decision;
+      const { cause, reason } = decision;
       const times = { noticedAtMs: 0, atMs: 0 };
-      proposes(world, node, { kind: 'revoke', epoch, cause, planned: null, ...times });
+      proposes(world, node, { kind: 'revoke', epoch, cause, reason, planned: null, ...times });
       return;
     }
     case 'elect':

@@ -1,6 +1,6 @@
 /** One seeded run in virtual time: bootstrap, a period of faults, and then recovery. */
 import { InvariantViolation } from '@radondb/raft/testing';
-import { wantedVoters } from '../../../src/core/cluster-log.ts';
+import { quorumOf, wantedVoters } from '../../../src/core/cluster-log.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';
 import { checkOpened, Violation } from '../model/checks.ts';
 import type { Node } from '../model/node.ts';
@@ -11,6 +11,7 @@ import { beginUpgrade, changesImage, restartsForSeries } from '../model/upgrade.
 import { proceedsWithChange } from '../model/voters.ts';
 import { changesInAmbush } from './ambush.ts';
 import { FAULTS, type Fault, type FaultName } from './faults.ts';
+import { type GrayFault, OBSERVE_MS, observes, RESUMES_WITHIN_MS, STALL_MS } from './gray.ts';
 import { leads, reports } from './leader.ts';
 import { reconcileMembership } from './membership.ts';
 import { type PlantedBug, ProtocolWorld } from './world.ts';
@@ -30,6 +31,8 @@ export interface ProtocolOptions {
   readonly ambushedTo?: number;
   /** Members are restarted with a newer or an older MySQL series. */
   readonly upgrades?: boolean;
+  /** A fault of gray.ts comes first. Another is under way when the other faults begin. */
+  readonly gray?: boolean;
   readonly traced?: boolean;
 }
 
@@ -104,6 +107,7 @@ class Run {
         this.#live(node);
       }
       if (world.random.chance(0.8)) this.#awaitRecovery();
+      if (this.#options.gray) this.#injectGrayFaults();
       this.#injectFaults();
       const from = world.now;
       this.#calm();
@@ -125,6 +129,46 @@ class Run {
       versions: world.truth.config.version,
       healedAfterMs,
     };
+  }
+
+  #injectGrayFaults(): void {
+    const world = this.#world;
+    const { kind, node } = this.#beginGrayFault();
+    const { epoch } = world.truth;
+    const others = world.nodes.filter((it) => it !== node);
+    const lost = others.slice(0, world.random.below(others.length / 2 + 1));
+    for (const voter of lost) world.losePower(voter);
+    const canMove = others.length - lost.length >= quorumOf(world.nodes.length);
+    const hasMoved = (): boolean => [...world.acknowledged].some((tx) => tx.epoch > epoch);
+    this.#writeFor(canMove ? RESUMES_WITHIN_MS[kind] : STALL_MS, hasMoved);
+    if (canMove && !(hasMoved() && world.truth.lineage.at(-1)?.primary !== node.name))
+      throw new NoService(`no service: ${kind}, and no other member commits: ${world.obstacle}`);
+    if (!canMove && world.truth.epoch !== epoch)
+      throw new NoService(`no service: ${kind}, and the primary was killed without a replacement`);
+    this.#calm();
+    this.#beginGrayFault();
+    this.#writeFor(9_000 + world.random.below(2_000), () => false);
+  }
+
+  #beginGrayFault(): GrayFault {
+    const world = this.#world;
+    this.#awaitRecovery();
+    this.#writeFor(3_000, () => false);
+    const node = world.node(world.truth.lineage.at(-1)?.primary ?? '');
+    const kind = world.random.pick(Object.keys(RESUMES_WITHIN_MS) as GrayFault['kind'][]);
+    world.say(() => `${node.name}: ${kind}`);
+    if (kind === 'mysqld hangs') world.freeze(node, 'mysqld', STALL_MS);
+    world.gray = { kind, node, generation: node.mysql.generation };
+    return world.gray;
+  }
+
+  #writeFor(ms: number, stop: () => boolean): void {
+    const world = this.#world;
+    for (const end = world.now + ms; world.now < end && !stop(); ) {
+      world.touched = true;
+      clientWrites(world);
+      this.#until(world.now + 1_000, () => false);
+    }
   }
 
   #injectFaults(): void {
@@ -242,6 +286,11 @@ class Run {
       () => 400,
       () => reports(world, node, true),
     );
+    if (this.#options.gray)
+      every(
+        () => OBSERVE_MS,
+        () => observes(world, node),
+      );
     if ((this.#options.spares ?? 0) > 0)
       every(
         () => 250,
@@ -300,6 +349,9 @@ class Run {
     world.raft_.weather = { loss: 0, duplication: 0, maxDelayMs: 3 };
     world.raft_.maxDiskDelayMs = 3;
     world.slowAppliers.clear();
+    const stalled = world.gray?.node;
+    world.gray = null;
+    if (stalled) world.commit(stalled);
     for (const node of world.nodes) {
       world.raft_.slow(world.idOf(node), { applyMs: 0 });
       world.startAgent(node);

@@ -21,6 +21,7 @@ import type { Node } from '../model/node.ts';
 import { abortJob } from '../model/steps.ts';
 import { type Ack, type Shape, World } from '../model/world.ts';
 import { AgentMemory } from './agent-memory.ts';
+import { type GrayFault, isBinlogStuck, isCutOff } from './gray.ts';
 
 export interface ProtocolShape extends Shape {
   /** Additional members with empty disks, which may join later. */
@@ -46,6 +47,7 @@ export class ProtocolWorld extends World {
   readonly raft_: SimCluster;
   readonly founders: readonly string[];
   readonly slowAppliers = new Set<Node>();
+  gray: GrayFault | null = null;
   /** What the leader last said about why there is no open primary. */
   obstacle = '';
   readonly agents = new Map<Node, AgentMemory>();
@@ -215,7 +217,14 @@ export class ProtocolWorld extends World {
     });
   }
 
+  override deliver(node: Node): boolean {
+    const source = this.gray && node.mysql.receiver && this.node(node.mysql.receiver.source);
+    if (source && (isCutOff(this, node) || isBinlogStuck(this, source))) return false;
+    return super.deliver(node);
+  }
+
   override commit(node: Node): void {
+    if (isBinlogStuck(this, node)) return;
     const before = this.acknowledged.size;
     super.commit(node);
     if (this.acknowledged.size === before) return;

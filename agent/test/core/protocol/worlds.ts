@@ -25,6 +25,9 @@ export const WORLDS = {
     rules: { isStrict: true },
     faults: { 'power loss': 10, 'power loss of two': 5, 'power loss of all': 3 },
   },
+  'one that stalls': { voters: 1, gray: true },
+  'three with gray faults': { voters: 3, gray: true, rules: { isStrict: true } },
+  'five with gray faults': { voters: 5, gray: true },
 } satisfies Readonly<Record<string, ProtocolWorldOptions>>;
 
 export type WorldName = keyof typeof WORLDS;

@@ -195,6 +195,8 @@ export async function aMember(t: TestContext, options: HarnessOptions = {}): Pro
     lease,
     ...(options.book && { book: options.book }),
   });
+  // No peer reports its health here, which must not count as isolation.
+  context.replicaState.confirmEpoch(Number.POSITIVE_INFINITY);
   await context.supervisor.checkForData();
   const member = new Member(context, () => options.onChange?.(context));
   if (options.caughtUp ?? true) cluster.markCaughtUp();

@@ -359,6 +359,8 @@ export class FakeServer implements ControlledMysqld {
       superReadOnly: this.readOnly,
       offline: this.offline,
       connections: this.clients,
+      committing: [],
+      binlogBytes: 0,
       source: null,
       receiver: this.receiver === null || this.receiverError !== null ? 'OFF' : 'ON',
       receiverError: this.receiverError,

@@ -150,9 +150,21 @@ export function isWorthWriting(
   isDue: boolean,
 ): boolean {
   const { operations: _others, ...before } = (cluster['status'] ?? {}) as MysqlClusterStatus;
-  if (isDeepStrictEqual(before, status)) return false;
+  if (isDeepStrictEqual(withRoughLatencies(before), withRoughLatencies(status))) return false;
   if (isDue || hasEstimateChanged(before, status)) return true;
   return !isDeepStrictEqual(withoutVolatileFields(before), withoutVolatileFields(status));
+}
+
+/** Keeps only the order of magnitude, so that the status of an idle cluster is not written again. */
+function withRoughLatencies(status: MysqlClusterStatus): unknown {
+  const rough = (ms?: number): number | null =>
+    ms === undefined ? null : Math.floor(Math.log2(Math.max(8, ms)));
+  const members = status.members?.map((it) => ({
+    ...it,
+    syncLatencyMs: rough(it.syncLatencyMs),
+    commitLatencyMs: rough(it.commitLatencyMs),
+  }));
+  return { ...status, members };
 }
 
 function hasEstimateChanged(
@@ -164,7 +176,15 @@ function hasEstimateChanged(
 }
 
 function withoutVolatileFields(status: MysqlClusterStatus | undefined): unknown {
-  const members = status?.members?.map(({ gtidExecuted: _gtid, lagMs: _lag, ...rest }) => rest);
+  const members = status?.members?.map(
+    ({
+      gtidExecuted: _gtid,
+      lagMs: _lag,
+      syncLatencyMs: _sync,
+      commitLatencyMs: _commit,
+      ...rest
+    }) => rest,
+  );
   // A change by whole seconds is written at once, and so is a lag that becomes unknown.
   const sites = status?.sites && {
     ...status.sites,

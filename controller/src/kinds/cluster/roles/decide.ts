@@ -64,7 +64,9 @@ export function decidePlacement(input: PlacementInput): Placement {
 /** How often one of these members failed as the primary in the last 24 hours. */
 function failuresOf({ failovers, nowMs }: PlacementInput, members: readonly string[]): number {
   return failovers.filter(
-    ({ kind, from, noticedAtMs }) =>
-      kind === 'failover' && members.includes(from ?? '') && nowMs - noticedAtMs < DAY_MS,
+    ({ kind, reason, from, noticedAtMs }) =>
+      (kind === 'failover' || reason === 'SlowDisk') &&
+      members.includes(from ?? '') &&
+      nowMs - noticedAtMs < DAY_MS,
   ).length;
 }

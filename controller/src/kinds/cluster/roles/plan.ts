@@ -14,7 +14,7 @@ import { decidePlacement, type Placement } from './decide.ts';
 import { describePlacement } from './describe.ts';
 
 /** Findings of a member that would make it a poor primary. */
-const IMPAIRMENTS: readonly string[] = ['DiskSpace', 'DataSound', 'TablesEmptied'];
+const IMPAIRMENTS: readonly string[] = ['DiskSpace', 'DiskSlow', 'DataSound', 'TablesEmptied'];
 
 export interface PlacementPlan extends FeaturePlan {
   /** The switch back, when only the maintenance window can hold it up. */
