@@ -83,6 +83,7 @@ function primaryOf({ members, primary }: ClusterView): MemberView {
 
 const folder = await mkdtemp(join(tmpdir(), 'radondb-cost-'));
 const cluster = new LocalCluster({
+  profile: { durability: 'standard' },
   program: radondbProgram(REPOSITORY),
   dataFolder: join(folder, 'data'),
   manifestFile: await writeManifest(REPOSITORY, folder, 3),

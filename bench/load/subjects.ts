@@ -86,6 +86,7 @@ export async function startProduct(
     manifest.setIn(['spec', ...path.split('.')], value);
   await writeFile(manifestFile, manifest.toString());
   const cluster = new LocalCluster({
+    profile: { durability: 'standard' },
     program: radondbProgram(REPOSITORY),
     dataFolder,
     manifestFile,

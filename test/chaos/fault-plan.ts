@@ -87,6 +87,22 @@ export const SLOW_FAULTS = [
   'slow-replay',
 ] as const;
 
+/** A member is neither healthy nor dead. See inject-gray.ts. */
+export const GRAY_FAULTS = [
+  'cut-replication',
+  'cut-all-replication',
+  'stuck-binlog',
+  'degraded-disk',
+  'degraded-disks',
+  'stall-all-disks',
+  'stall-without-spare',
+  'late-promise',
+  'restart-during-clone',
+  'stall-elected',
+  'flapping-primary',
+  'failing-disk',
+] as const;
+
 export const FAULT_KINDS = [
   ...PROCESS_FAULTS,
   ...NETWORK_FAULTS,
@@ -94,11 +110,13 @@ export const FAULT_KINDS = [
   ...CRASH_FAULTS,
   ...MACHINE_FAULTS,
   ...SLOW_FAULTS,
+  ...GRAY_FAULTS,
 ] as const;
 
 export type NetworkFault = (typeof NETWORK_FAULTS)[number];
 export type MachineFault = (typeof MACHINE_FAULTS)[number];
 export type SlowFault = (typeof SLOW_FAULTS)[number];
+export type GrayFault = (typeof GRAY_FAULTS)[number];
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export function isNetworkFault(kind: FaultKind): kind is NetworkFault {
@@ -113,9 +131,13 @@ export function isSlowFault(kind: FaultKind): kind is SlowFault {
   return SLOW_FAULTS.some((it) => it === kind);
 }
 
+export function isGrayFault(kind: FaultKind): kind is GrayFault {
+  return GRAY_FAULTS.some((it) => it === kind);
+}
+
 /** Whether members must speak to each other in a network namespace of the run's own. */
 export function needsOwnNetwork(kind: FaultKind): boolean {
-  return isNetworkFault(kind) || LINK_FAULTS.some((it) => it === kind);
+  return isNetworkFault(kind) || isGrayFault(kind) || LINK_FAULTS.some((it) => it === kind);
 }
 
 /** All that chance decides about a fault; each kind uses a part of it. */
@@ -152,7 +174,7 @@ export interface PlannedFault {
 
 /** Whether something must stand between the members' processes and their machine. */
 export function needsInterposer(kind: FaultKind): boolean {
-  if (isSlowFault(kind) || CRASH_FAULTS.some((it) => it === kind)) return true;
+  if (isSlowFault(kind) || isGrayFault(kind) || CRASH_FAULTS.some((it) => it === kind)) return true;
   return isMachineFault(kind) && kind !== 'starve-cpu';
 }
 

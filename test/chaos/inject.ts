@@ -1,5 +1,12 @@
-import { isMachineFault, isNetworkFault, isSlowFault, type PlannedFault } from './fault-plan.ts';
+import {
+  isGrayFault,
+  isMachineFault,
+  isNetworkFault,
+  isSlowFault,
+  type PlannedFault,
+} from './fault-plan.ts';
 import { crashInChange } from './inject-crash.ts';
+import { injectGray } from './inject-gray.ts';
 import { troubleMachine } from './inject-machine.ts';
 import { cutAndMend, impairAndMend } from './inject-network.ts';
 import { slowDown } from './inject-slow.ts';
@@ -36,6 +43,7 @@ export async function inject(fault: PlannedFault, context: InjectContext): Promi
     return await troubleMachine({ ...fault, kind: fault.kind }, context, { primary, replica });
   if (isSlowFault(fault.kind))
     return await slowDown({ ...fault, kind: fault.kind }, context, { primary, replica });
+  if (isGrayFault(fault.kind)) return await injectGray({ ...fault, kind: fault.kind }, context);
   switch (fault.kind) {
     case 'kill-mysqld':
       return strike(context, [mysqldOf(primary)], 'SIGKILL');

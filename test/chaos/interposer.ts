@@ -60,14 +60,14 @@ export class Interposer {
   /** Applies during `work`. Returns whether a sync of each member was delayed. */
   async delaySyncs(
     members: readonly string[],
-    { files, delayMs }: SlowSyncs,
+    { files, delayMs, isIdle = false }: SlowSyncs,
     work: () => Promise<void>,
   ): Promise<boolean> {
     const paths = members.map((member) => join(this.#folder, member));
     try {
       for (const path of paths) {
         await rm(`${path}.delayed`, { force: true });
-        await writeFile(`${path}.slow`, `${delayMs} ${files}`);
+        await writeFile(`${path}.slow`, `${delayMs} ${files} ${Number(isIdle)}`);
       }
       await work();
       return paths.every((path) => existsSync(`${path}.delayed`));

@@ -72,8 +72,7 @@ export class LocalCluster implements ChaosCluster {
 
   constructor(options: LocalClusterOptions) {
     this.#options = options;
-    // The faults and the published figures are for `standard`. The production settings have `strict`.
-    this.profile = new Profile({ durability: 'standard', ...options.profile });
+    this.profile = new Profile(options.profile);
     this.#env = {
       RADONDB_LOCAL_BACKUPS: 'off',
       ...process.env,

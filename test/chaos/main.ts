@@ -37,6 +37,7 @@ async function main(options: ChaosOptions, signal: AbortSignal): Promise<number>
     program: radondbProgram(REPOSITORY),
     dataFolder: join(folder, 'data'),
     manifestFile: await writeManifest(REPOSITORY, folder, options.replicas),
+    profile: options.isStandard ? { durability: 'standard' } : {},
     keepData: options.keep,
     network: isNetworkOurs(options) ? await LoopbackNetwork.open(join(folder, 'network')) : null,
     distanceMs: options.distanceMs,

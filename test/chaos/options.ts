@@ -3,6 +3,8 @@ import {
   CRASH_FAULTS,
   FAULT_KINDS,
   type FaultKind,
+  GRAY_FAULTS,
+  isGrayFault,
   LINK_FAULTS,
   MACHINE_FAULTS,
   NETWORK_FAULTS,
@@ -22,6 +24,7 @@ export interface ChaosOptions {
   readonly seed: number;
   readonly clients: number;
   readonly xaClients: number;
+  readonly isStandard: boolean;
   readonly accounts: boolean;
   readonly rate: number;
   readonly replicas: number;
@@ -62,7 +65,9 @@ export const USAGE = `Usage: npm run chaos -- [options]
                   of ${LINK_FAULTS.join(', ')} (links; needs root),
                   of ${CRASH_FAULTS.join(', ')} (crashes; needs cc),
                   of ${MACHINE_FAULTS.join(', ')} (machine; needs cc),
-                  of ${SLOW_FAULTS.join(', ')} (slow; needs cc)
+                  of ${SLOW_FAULTS.join(', ')} (slow; needs cc),
+                  of ${GRAY_FAULTS.join(', ')} (gray; needs root and cc)
+  --standard      use durability: standard instead of strict
   --seed N        replays the schedule of an earlier run
   --clients N     writers beside the prober (4)
   --xa N          more of them that write through XA transactions (0)
@@ -88,6 +93,7 @@ const GROUPS = new Map<string, readonly FaultKind[]>([
   ['crashes', CRASH_FAULTS],
   ['machine', MACHINE_FAULTS],
   ['slow', SLOW_FAULTS],
+  ['gray', GRAY_FAULTS],
 ]);
 
 const SHORT_PACE: Pace = { ...PACE, waitMs: [300, 1_200], stopMs: [2_000, 3_500] };
@@ -127,6 +133,7 @@ export function parseOptions(
     seed: whole('seed', values.seed, randomSeed(), 0),
     clients: whole('clients', values.clients, 4),
     xaClients: whole('xa', values.xa, 0, 0),
+    isStandard: values.standard === true,
     accounts: values.accounts === true,
     rate: whole('rate', values.rate, short ? SHORT_RATE : 200),
     replicas,
@@ -185,6 +192,7 @@ function read(args: readonly string[]) {
         bare: { type: 'string' },
         heal: { type: 'string' },
         minutes: { type: 'string' },
+        standard: { type: 'boolean' },
         short: { type: 'boolean' },
         data: { type: 'string' },
         keep: { type: 'boolean' },
@@ -219,5 +227,7 @@ function readKinds(
     problems.push(`--kinds: lose-data needs --replicas ${LOSE_DATA_FROM} or more`);
   if (replicas < 3 && kinds.includes('slow-start-voter-away'))
     problems.push('--kinds: slow-start-voter-away needs --replicas 3 or more');
+  if (replicas < 3 && kinds.some(isGrayFault))
+    problems.push('--kinds: the gray faults need --replicas 3 or more');
   return kinds;
 }

@@ -79,6 +79,8 @@ export interface SlowSyncs {
   /** A part of the path of the files. */
   readonly files: string;
   readonly delayMs: number;
+  /** The thread only sleeps, as if it had deadlocked. */
+  readonly isIdle?: boolean;
 }
 
 export interface Slowness {

@@ -1,7 +1,8 @@
 /*
  * Delays the syncs of chosen files in all processes of a member, including those that start later.
  * FOLDER/<member>.slow holds the delay in milliseconds and a part of the files' path. The process
- * completes other I/O meanwhile, as on a saturated volume, so it is slow but does not hang.
+ * completes other I/O meanwhile, as on a saturated volume, so it is slow but does not hang. If the
+ * third field is 1, the thread only sleeps.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -37,18 +38,25 @@ static void delay(int fd) {
   if (member == NULL) return;
   char rule_path[1024], path[1024] = "", link[32], files[64];
   long ms;
+  int is_idle = 0;
   snprintf(rule_path, sizeof rule_path, "%s/%s.slow", FOLDER, member);
   FILE *rule = fopen(rule_path, "re");
   if (rule == NULL) return;
-  const int fields = fscanf(rule, "%ld %63s", &ms, files);
+  const int fields = fscanf(rule, "%ld %63s %d", &ms, files, &is_idle);
   fclose(rule);
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
-  if (fields != 2 || readlink(link, path, sizeof path - 1) < 0 || strstr(path, files) == NULL) return;
+  if (fields < 2 || readlink(link, path, sizeof path - 1) < 0 || strstr(path, files) == NULL) return;
   /* This file also proves to interposer.ts that a sync was delayed. */
   snprintf(path, sizeof path, "%s/%s.delayed", FOLDER, member);
   const int other = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  for (const long until = now_ms() + ms; now_ms() < until && access(rule_path, F_OK) == 0; wait_for_disk())
+  for (const long until = now_ms() + ms; now_ms() < until && access(rule_path, F_OK) == 0;) {
+    if (is_idle) {
+      usleep(20000);
+      continue;
+    }
     if (pwrite(other, block, sizeof block, 0) > 0) syscall(SYS_fdatasync, other);
+    wait_for_disk();
+  }
   close(other);
 }
 

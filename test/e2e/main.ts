@@ -265,11 +265,10 @@ async function create(
   const restricted = 'pod-security.kubernetes.io/enforce=restricted';
   await ok(nodes, ['label', 'namespace', namespace, restricted]);
   const mysql = new DeployedCluster(nodes, namespace, NAME);
-  if (own) await mysql.kubectl(['create', 'quota', 'limits', `--hard=${own.quota.join(',')}`]);
+  if (own?.quota)
+    await mysql.kubectl(['create', 'quota', 'limits', `--hard=${own.quota.join(',')}`]);
   const start = async (spec?: object): Promise<void> => {
-    // With `strict`, a replica whose agent is frozen receives nothing, so X14 would test nothing.
-    const ha = { durability: 'standard' };
-    await mysql.create({ replicas: 3, mysql: { version: '9.7' }, ha, ...spec });
+    await mysql.create({ replicas: 3, mysql: { version: '9.7' }, ...spec });
     const wait = ['wait', `myc/${NAME}`, '--for=condition=Ready', `--timeout=${READY_WITHIN_S}s`];
     await mysql.kubectl(wait, (READY_WITHIN_S + 10) * 1_000);
   };

@@ -39,7 +39,7 @@ export interface Scenario {
   /** Longer than the usual time to be whole again. Milliseconds. */
   readonly wholeWithinMs?: number;
   /** It plays on a cluster of its own, in a namespace with this quota. Its clients use TLS. */
-  readonly cluster?: { readonly spec: object; readonly quota: readonly string[] };
+  readonly cluster?: { readonly spec: object; readonly quota?: readonly string[] };
   /** Downloads what it needs. The scenario itself runs without the machine's network. */
   prepare?(): void;
   /** If it is the first on the shared cluster, it creates that with the spec that it needs. */

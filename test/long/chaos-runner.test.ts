@@ -5,6 +5,7 @@ import {
   CRASH_FAULTS,
   FAULT_KINDS,
   type FaultKind,
+  isGrayFault,
   isSlowFault,
   MACHINE_FAULTS,
   type Pace,
@@ -85,7 +86,7 @@ function reportOf(
 describe('the chaos runner', () => {
   it('passes an honest cluster through every kind of fault', async () => {
     // Slow faults need real servers: cluster/slow-chaos.test.ts runs them.
-    const kinds = FAULT_KINDS.filter((kind) => !isSlowFault(kind));
+    const kinds = FAULT_KINDS.filter((kind) => !isSlowFault(kind) && !isGrayFault(kind));
     const { result, printed } = await run({ kinds });
     assert.deepEqual(failures(reportOf(result)), []);
     assert.equal(closingLine(result.faults), `${kinds.length} passed, 0 failed\n`);

@@ -79,6 +79,8 @@ export const NODE_SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'pod replaced, volume and all, while the old one runs on with a frozen agent (X14)',
+    // With `strict`, a replica whose agent is frozen receives nothing, so this would test nothing.
+    cluster: { spec: { ha: { durability: 'standard' } } },
     wholeWithinMs: 180_000,
     act: async (stage) => {
       const old = processesOf(stage.replica.containerId);

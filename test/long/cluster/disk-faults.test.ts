@@ -4,8 +4,10 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, MEMBER_PORTS, parseGtidSet } from '@radondb/api';
 import { timeoutSignal } from '@radondb/runtime';
+import { writeManifest } from '../../chaos/manifest.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
@@ -54,7 +56,7 @@ function aVolume(demo, name) {
   };
 }
 
-async function aClusterOnVolumes(t, profile) {
+async function aClusterOnVolumes(t, profile, replicas = NAMES.length) {
   const demo = new DemoCluster({}, profile);
   const volumes = {};
   t.after(async () => {
@@ -63,11 +65,13 @@ async function aClusterOnVolumes(t, profile) {
     for (const { folder } of Object.values(volumes)) spawnSync('umount', ['--lazy', folder]);
     await demo.close();
   });
-  await demo.ok('up', '-d', '--timeout', '300s');
+  const repository = join(import.meta.dirname, '../../..');
+  const manifest = await writeManifest(repository, demo.folder, replicas, undefined, profile);
+  await demo.ok('up', '-d', '-f', manifest, '--timeout', '300s');
   await demo.sql('CREATE TABLE t (n INT PRIMARY KEY)');
   await demo.ok('down');
-  for (const name of NAMES) volumes[name] = aVolume(demo, name);
-  await demo.ok('up', '-d', '--timeout', '300s');
+  for (const name of NAMES.slice(0, replicas)) volumes[name] = aVolume(demo, name);
+  await demo.ok('up', '-d', '-f', manifest, '--timeout', '300s');
   return { demo, volumes, login: await demo.login() };
 }
 
@@ -109,6 +113,38 @@ test('writes continue when a volume hangs, with the production settings', { skip
     await writer.close();
   }
   await demo.whole();
+  writer.assertStored(await demo.sql('SELECT n FROM steady'));
+});
+
+test('the only member keeps its sessions through stalls of a minute', { skip }, async (t) => {
+  const { demo, volumes, login } = await aClusterOnVolumes(t, { settings: 'production' }, 1);
+  const { epoch, members } = await demo.status();
+  const { mysqldPid } = members[0].local;
+  const writer = await steadyWriter(login);
+  const session = (await connectMysql(login)).on('error', () => {});
+  const frozen = {
+    hang: () => signal('STOP', { mysqldPid }),
+    thaw: () => signal('CONT', { mysqldPid }),
+  };
+  try {
+    for (const [n, { hang, thaw }] of [volumes['demo-0'], frozen].entries()) {
+      await session.query('BEGIN');
+      await session.query(`INSERT INTO t VALUES (${n})`);
+      hang();
+      const { conditions } = await sleep(60_000)
+        .then(() => demo.status())
+        .finally(thaw);
+      const { reason, message } = conditions.find(({ type }) => type === 'Available');
+      t.diagnostic(message);
+      assert.equal(reason, 'PrimaryStalled');
+      await session.query('COMMIT');
+      await writer.writes(100);
+    }
+  } finally {
+    session.destroy();
+    await writer.close();
+  }
+  assert.deepEqual([(await demo.status()).epoch, ...writer.errors], [epoch]);
   writer.assertStored(await demo.sql('SELECT n FROM steady'));
 });
 
