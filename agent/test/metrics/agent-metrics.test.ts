@@ -102,7 +102,11 @@ test('every name that is documented is exported, and no other', async () => {
   const failovers = [aFailover({})];
   const tasks = [{ name: 'example', failures: 0, error: null }];
   const backlog = { transactions: 7, catchUpMs: 500, stalledMs: 0, applyRate: 9, receiveRate: 9 };
-  metrics.update(aReport({ mysql, findings, failovers, backlog }), { ...extra, tasks });
+  const latencies = { syncLatencyMs: 2, commitLatencyMs: 5 };
+  metrics.update(aReport({ mysql, findings, failovers, backlog, ...latencies }), {
+    ...extra,
+    tasks,
+  });
   const exported = new Set([...parse(await metrics.text()).keys()].map((key) => key.split('{')[0]));
   assert.deepEqual(
     [...exported].sort(),
