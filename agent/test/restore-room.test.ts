@@ -88,9 +88,9 @@ describe('the free memory of a container', () => {
     ["the node's cgroup namespace", '0::/pods/a\n', 'pods/a/memory.stat', V2],
     ['cgroup v1', '4:memory:/pods/a\n0::/\n', 'memory/memory.stat', V1],
   ]) {
-    it(`includes the page cache with ${name}`, async (t) => {
+    it(`includes the page cache with ${name}`, (t) => {
       const root = aFolder(t);
-      assert.equal(await freeMemoryBytes(1_000, root), undefined);
+      assert.equal(freeMemoryBytes(1_000, root), undefined);
       for (const [file, text] of [
         ['proc/self/cgroup', own],
         [`sys/fs/cgroup/${path}`, stat],
@@ -98,7 +98,7 @@ describe('the free memory of a container', () => {
         mkdirSync(dirname(join(root, file)), { recursive: true });
         writeFileSync(join(root, file), text);
       }
-      assert.equal(await freeMemoryBytes(1_000, root), 675);
+      assert.equal(freeMemoryBytes(1_000, root), 675);
     });
   }
 });

@@ -29,6 +29,7 @@ export const DISCONNECTION_CAUSES = Object.freeze({
   AccessWithdrawn: 'their account was locked, was dropped or lost privileges',
   ReadOnly: 'they could still have written when the cluster became read-only',
   DiskFull: 'they were filling the disk, or kept writing when it was full',
+  MemoryLimit: 'they were about to exhaust the memory of the member',
   ReplicaLagging: 'their replica exceeded spec.ha.maxLag',
   ReplicaAvailable: 'they were reading from the primary, and a replica is available again',
   ServerUnavailable: 'their server lost its role or stopped responding',

@@ -65,8 +65,15 @@ function pod(object: KubeObject): KubeObject {
     status: {
       podIP,
       containerStatuses: statuses.map(({ name, state, lastState }) => {
-        const { exitCode, message: why } = recordOf(recordOf(lastState)['terminated']);
-        const last = { terminated: { exitCode, message: why } };
+        const {
+          exitCode,
+          message: why,
+          reason,
+          startedAt,
+          finishedAt,
+        } = recordOf(recordOf(lastState)['terminated']);
+        const kill = reason === 'OOMKilled' && { reason, startedAt, finishedAt };
+        const last = { terminated: { exitCode, message: why, ...kill } };
         return { name, state, ...(exitCode !== undefined && { lastState: last }) };
       }),
       ...(isPodReady(object['status']) && { conditions: [{ type: 'Ready', status: 'True' }] }),

@@ -30,3 +30,10 @@ test('closed sessions become one event for each reason, once', () => {
     'Normal The proxy of db-0 closed 1 client session: the primary is switching over (Switchover)',
   ]);
 });
+
+test('an event names the sessions that the agent has described', () => {
+  const entry = { atMs: NOW_MS, by: 'agent', reason: 'MemoryLimit', sessions: 1 };
+  const entries = ['connection 7', 'connection 8'].map((detail) => ({ ...entry, detail }));
+  const [{ note }] = new DisconnectionEvents().take('a/db', seen(...entries));
+  assert.match(note, /closed 2 client .*; connection 7; connection 8 \(MemoryLimit\)$/);
+});

@@ -17,7 +17,10 @@ const MAX_RECENT = 16;
 export class Disconnections {
   readonly #log: EventLog;
   readonly #totals = new Map<string, Omit<Disconnection, 'atMs'>>();
-  readonly #pending = new Map<string, { by: Closer; reason: DisconnectionReason; n: number }>();
+  readonly #pending = new Map<
+    string,
+    { by: Closer; reason: DisconnectionReason; n: number; detail: string | undefined }
+  >();
   #recent: readonly Disconnection[] = [];
   #timer: NodeJS.Timeout | null = null;
 
@@ -34,12 +37,12 @@ export class Disconnections {
     return [...this.#totals.values()];
   }
 
-  record(by: Closer, reason: DisconnectionReason, sessions: number): void {
+  record(by: Closer, reason: DisconnectionReason, sessions: number, detail?: string): void {
     if (sessions <= 0) return;
     const key = `${by} ${reason}`;
     const total = (this.#totals.get(key)?.sessions ?? 0) + sessions;
     this.#totals.set(key, { by, reason, sessions: total });
-    this.#pending.set(key, { by, reason, n: (this.#pending.get(key)?.n ?? 0) + sessions });
+    this.#pending.set(key, { by, reason, detail, n: (this.#pending.get(key)?.n ?? 0) + sessions });
     if (by === 'agent') this.flush();
     else this.#timer ??= setTimeout(() => this.flush(), GATHER_MS).unref();
   }
@@ -47,9 +50,10 @@ export class Disconnections {
   flush(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
-    for (const { by, reason, n: sessions } of this.#pending.values()) {
+    for (const { by, reason, detail, n: sessions } of this.#pending.values()) {
       const atMs = Math.max(Date.now(), (this.#recent.at(-1)?.atMs ?? 0) + 1);
-      this.#recent = [...this.#recent, { atMs, by, reason, sessions }].slice(-MAX_RECENT);
+      const entry = { atMs, by, reason, sessions, ...(detail !== undefined && { detail }) };
+      this.#recent = [...this.#recent, entry].slice(-MAX_RECENT);
       this.#log[isPlannedDisconnection(reason) ? 'info' : 'warn'](
         { reason, sessions },
         `the ${by} closed client sessions: ${DISCONNECTION_CAUSES[reason]}`,

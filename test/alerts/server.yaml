@@ -89,3 +89,14 @@ RadonDBWebhookCertificateExpires:
       radondb_webhook_certificate_expiry_timestamp_seconds{namespace="radondb-system",pod="a"}: 2592000
       radondb_webhook_certificate_expiry_timestamp_seconds{namespace="radondb-system",pod="b"}: 0
     fires: []
+RadonDBOutOfMemory:
+  - when: a member was killed for lack of memory
+    at: 1m
+    series:
+      radondb_automation_condition{demo,condition="OutOfMemory",reason="OOMKilled"}: 1
+    fires: ["{demo}"]
+  - when: the condition has expired
+    at: 62m
+    series:
+      radondb_automation_condition{demo,condition="OutOfMemory",reason="OOMKilled"}: 1x60 stale
+    fires: []

@@ -31,6 +31,7 @@ import { LOG_SCENARIOS } from './scenarios/logs.ts';
 import { LOST_CLIENT_SCENARIOS } from './scenarios/lost-clients.ts';
 import { LOST_PROXY_SCENARIOS } from './scenarios/lost-proxy.ts';
 import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
+import { MEMORY_SCENARIOS } from './scenarios/memory.ts';
 import { MIGRATION_SCENARIOS } from './scenarios/migration.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
 import { OPERATOR_SCENARIOS, UPGRADE_SCENARIOS } from './scenarios/operator.ts';
@@ -50,6 +51,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...LOST_PROXY_SCENARIOS,
   ...PROXY_SCENARIOS,
   ...LOST_CLIENT_SCENARIOS,
+  ...MEMORY_SCENARIOS,
   ...LOG_SCENARIOS,
   ...HOST_SCENARIOS,
   ...BINLOG_SCENARIOS,

@@ -9,7 +9,7 @@ const PROCESSES = 20;
 const REQUIRED = ['cpu', 'cpuset', 'memory', 'pids'];
 
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
-const isV2 = (mount: string): boolean => existsSync(join(mount, 'cgroup.controllers'));
+export const isV2 = (mount = MOUNT): boolean => existsSync(join(mount, 'cgroup.controllers'));
 
 /** Where groups are created: one directory for each hierarchy of v1, or the only one of v2. */
 export async function controlGroupTops(mount = MOUNT): Promise<readonly string[]> {

@@ -26,7 +26,7 @@ export function main(_input: never, { signal }: WorkerContext): Promise<number> 
       const limit = pod().limits?.memoryBytes;
       if (limit === undefined) return undefined;
       const budget = Number(env[JOB_VARIABLES.memoryBudget] ?? limit);
-      const free = await freeMemoryBytes(Math.min(limit, budget));
+      const free = freeMemoryBytes(Math.min(limit, budget));
       return free === undefined ? undefined : jobServerMemory(free);
     },
     async openSnapshot() {

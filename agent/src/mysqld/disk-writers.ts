@@ -11,9 +11,9 @@ const NO_SUCH_THREAD = 1094;
 const MOST_SESSIONS = 32;
 const TEXT_LENGTH = 200;
 
-const IS_CLIENT = `(NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker')
+export const IS_CLIENT = `(NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker')
   AND ${isNotOperatorSql('PROCESSLIST_USER')} AND PROCESSLIST_COMMAND NOT LIKE 'Binlog Dump%')`;
-const IS_COMMITTING = `(COALESCE(PROCESSLIST_STATE, '') REGEXP 'handler commit|semi-sync ACK')`;
+export const IS_COMMITTING = `(COALESCE(PROCESSLIST_STATE, '') REGEXP 'handler commit|semi-sync ACK')`;
 /** Each statement of a procedure counts separately. Those of a trigger count toward the outer one. */
 const IS_STATEMENT = `END_EVENT_ID IS NULL AND EVENT_NAME <> 'statement/sql/call_procedure'
   AND EVENT_NAME REGEXP '^statement/(sql/|com/Execute|sp/stmt)'`;

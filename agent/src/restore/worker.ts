@@ -126,7 +126,7 @@ async function stagePlan(
     isInPlace: bootstrap === undefined,
     hasBinlogEndpoint: member.binlogEndpoint === true,
     space: () => spaceOf(directory),
-    freeMemory: async () => (limit === undefined ? undefined : await freeMemoryBytes(limit)),
+    freeMemory: async () => (limit === undefined ? undefined : freeMemoryBytes(limit)),
   };
   // Without a limit, a new cluster can use what its own buffer pool is going to have.
   const planned = bootstrap === undefined ? undefined : plannedMemoryOf(myCnf);

@@ -9,6 +9,8 @@ import { eventStatus } from './event-status.ts';
 import { evidenceRetention } from './evidence-retention.ts';
 import { initSql } from './init-sql.ts';
 import { measureLoad } from './load.ts';
+import { memoryGuard } from './memory-guard.ts';
+import { oomKills } from './oom-kills.ts';
 import { primaryKeys } from './primary-keys.ts';
 import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
 import { shadowAccounts } from './shadow-accounts.ts';
@@ -28,6 +30,8 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   withdrawnSessions(),
   unreachableSessions,
   blockingSessions,
+  memoryGuard(),
+  oomKills(),
   shadowAccounts,
   reloadApplicationSecret,
   applicationPassword,

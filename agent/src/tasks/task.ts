@@ -57,6 +57,7 @@ export interface TaskReport {
   readonly load?: Load;
   readonly nextPasswordRead?: string;
   readonly nextPasswordSet?: string;
+  readonly oomKilledAtMs?: number;
   readonly volume?: VolumeReport;
   readonly warmth?: WarmthReport;
 }

@@ -15,6 +15,8 @@ export const disconnectionSchema = Type.Object({
   by: text,
   reason: text,
   sessions: count,
+  /** Names the sessions, without the literal values of their statements. */
+  detail: Type.Optional(text),
 });
 export type Disconnection = Infer<typeof disconnectionSchema>;
 

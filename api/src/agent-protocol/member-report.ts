@@ -256,6 +256,8 @@ const memberReportSchema = Type.Object({
   proxyConnections: Type.Optional(count),
   /** The latest occasions on which it closed client sessions, oldest first. */
   disconnections: Type.Optional(Type.Array(disconnectionSchema)),
+  /** When the kernel last killed mysqld for lack of memory, in Unix milliseconds. */
+  oomKilledAtMs: Type.Optional(count),
   /** The agent's copy of `spec.sites`, or null. Absent: the agent does not support sites. */
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   /** Absent until the cluster log records that this cluster is one of two sites. */

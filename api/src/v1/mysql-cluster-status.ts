@@ -113,6 +113,12 @@ const lastFailoverSchema = Type.Object(
   { description: 'The latest change of primary.' },
 );
 
+const oomKillSchema = Type.Object({
+  member: text('The member that ran out of memory.'),
+  at: text('When it was killed (RFC 3339).'),
+  killed: text('What the kernel killed: mysqld or container.'),
+});
+
 const estimatedFailoverSchema = Type.Object(
   {
     fastestMs: count(
@@ -247,6 +253,12 @@ export const mysqlClusterStatusSchema = Type.Object(
       Type.Array(failoverSchema, {
         ...listAtomic,
         description: 'The latest changes of primary with their steps, newest first.',
+      }),
+    ),
+    oomKills: Type.Optional(
+      Type.Array(oomKillSchema, {
+        ...listAtomic,
+        description: 'The latest times that a member ran out of memory, newest first.',
       }),
     ),
     operations: Type.Optional(

@@ -16,6 +16,7 @@ const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD
 const NOTICES = [
   'LaterWritesStored',
   'StatementEnded',
+  'OutOfMemory',
   'ReplicationBlocked',
   'EvidenceRetention',
   'DataConsistent',

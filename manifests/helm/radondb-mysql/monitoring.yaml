@@ -461,6 +461,14 @@ rules:
                 summary: The certificate of the webhook in {{ $labels.namespace }} expires in {{ $value | humanizeDuration }}
                 description: After it expires, clusters cannot be created or changed. Run kubectl radondb doctor and check the log of the controller.
                 runbook: docs/runbook/server.md#radondbwebhookcertificateexpires
+            - alert: RadonDBOutOfMemory
+              expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="OutOfMemory"}) == 1
+              labels:
+                severity: warning
+              annotations:
+                summary: A member of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} ran out of memory
+                description: The kernel killed mysqld or its container in the last hour. Run kubectl radondb status to see the member and the time.
+                runbook: docs/runbook/server.md#radondboutofmemory
         - name: radondb-mysql-sites
           rules:
             - alert: RadonDBSiteLinkDown

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { setPriority } from 'node:os';
@@ -6,6 +6,8 @@ import { setPriority } from 'node:os';
 /** The part of an AgentConfig that is needed to start mysqld. */
 export interface MysqldProgram {
   readonly directory: string;
+  readonly memoryGuard?: boolean | undefined;
+  readonly memoryLimitBytes?: number | undefined;
   readonly mysqld: {
     readonly command: { readonly file: string; readonly args: readonly string[] };
     readonly setpriv: string | null;
@@ -23,6 +25,16 @@ export interface ProcessExit {
  * container's CPU time, which would cause a failover (ADR 52).
  */
 export const MYSQLD_NICENESS = 10;
+
+/**
+ * Without these, the allocator keeps the memory of a closed session, and each repetition of its query
+ * leaves the container closer to the limit. In glibc, one cached chunk keeps a whole arena from
+ * shrinking. Some builds, such as Debian's, use TCMalloc.
+ */
+const RETURN_FREED_MEMORY = {
+  GLIBC_TUNABLES: 'glibc.malloc.mxfast=0:glibc.malloc.tcache_count=0',
+  TCMALLOC_AGGRESSIVE_DECOMMIT: 'true',
+};
 
 /** A running mysqld that is this process's child. */
 export interface MysqldProcess {
@@ -46,20 +58,19 @@ export async function spawnMysqld(
 ): Promise<MysqldProcess> {
   const { command, setpriv } = config.mysqld;
   const own = [...command.args, ...args];
+  const isGuarded = config.memoryGuard === true && config.memoryLimitBytes !== undefined;
   const log = await open(logFile, 'a', 0o640);
   try {
+    const options: SpawnOptions = {
+      detached: true,
+      stdio: ['ignore', log.fd, log.fd],
+      cwd: config.directory,
+      env: { ...(isGuarded && RETURN_FREED_MEMORY), ...process.env },
+    };
     const child =
       setpriv === null
-        ? spawn(command.file, own, {
-            detached: true,
-            stdio: ['ignore', log.fd, log.fd],
-            cwd: config.directory,
-          })
-        : spawn(setpriv, ['--pdeathsig', 'KILL', command.file, ...own], {
-            detached: true,
-            stdio: ['ignore', log.fd, log.fd],
-            cwd: config.directory,
-          });
+        ? spawn(command.file, own, options)
+        : spawn(setpriv, ['--pdeathsig', 'KILL', command.file, ...own], options);
     // Do this before mysqld creates its threads, which inherit the niceness.
     if (child.pid !== undefined) yieldToAgent(child.pid);
     return await watch(child);

@@ -23,6 +23,8 @@ export const EVENT_REASONS = Object.freeze({
   switchoverFailed: 'SwitchoverFailed',
   /** A member closed client sessions: the note names the cause. */
   sessionsClosed: 'SessionsClosed',
+  /** The kernel killed mysqld or its container for lack of memory. */
+  outOfMemory: 'OutOfMemory',
   /** Certificates were issued or an authority was changed. */
   certificatesRenewed: 'CertificatesRenewed',
   /** Passwords were generated. */

@@ -38,6 +38,7 @@ import { foreignKeyConditions } from './status/foreign-keys.ts';
 import { initSqlConditions } from './status/init-sql.ts';
 import { describeMissingLogs } from './status/logs.ts';
 import { memoryConditions } from './status/memory.ts';
+import { withOomCauses } from './status/out-of-memory.ts';
 import { placementConditions } from './status/placement.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from './status/reasons.ts';
 import { votersNeeded } from './storage/state.ts';
@@ -100,7 +101,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
     now: observation.now,
     timeOf: (unixMs) => new Date(unixMs).toISOString(),
   });
-  return {
+  return withOomCauses({
     ...status,
     ...archive.fields,
     ...input.features.fields,
@@ -111,7 +112,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
       `!${READER_LABEL}`,
     ].join(','),
     conditions: conditions(input, status, archive.conditions, proxy),
-  };
+  });
 }
 
 /**

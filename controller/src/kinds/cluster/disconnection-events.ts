@@ -1,10 +1,16 @@
 /** Turns the sessions that members report as closed into events, each of them once. */
-import { describeDisconnection, isPlannedDisconnection } from '@radondb/api/agent-protocol';
+import {
+  type Disconnection,
+  describeDisconnection,
+  isPlannedDisconnection,
+} from '@radondb/api/agent-protocol';
 import { EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import type { Observation } from './observation.ts';
 
 /** Older entries are left out, so that a controller that has restarted repeats few of them. */
 const MAX_AGE_MS = 300_000;
+/** A note may have 1,024 bytes. */
+const MOST_DETAILS = 3;
 
 export class DisconnectionEvents {
   /** By cluster and member: the newest entry that has its event. */
@@ -27,7 +33,7 @@ export class DisconnectionEvents {
           type: isPlannedDisconnection(reason) ? 'Normal' : 'Warning',
           reason: EVENT_REASONS.sessionsClosed,
           action: 'CloseSessions',
-          note: `The ${by} of ${member} ${describeDisconnection({ reason, sessions })} (${reason})`,
+          note: `The ${by} of ${member} ${describeDisconnection({ reason, sessions })}${detailsOf(same)} (${reason})`,
         });
       }
     }
@@ -37,4 +43,9 @@ export class DisconnectionEvents {
   forget(key: string): void {
     this.#recorded.delete(key);
   }
+}
+
+function detailsOf(entries: readonly Disconnection[]): string {
+  const details = entries.flatMap(({ detail }) => detail ?? []).slice(0, MOST_DETAILS);
+  return details.map((detail) => `; ${detail}`).join('');
 }

@@ -14,6 +14,7 @@ const TYPES: readonly string[] = [
   ...Object.values(STORAGE_CONDITIONS),
   T.autoscaling,
   T.maintenancePending,
+  T.outOfMemory,
   T.primaryPlaced,
   T.proxyReady,
   SITE_CONDITIONS.archiveReadable,
@@ -24,7 +25,7 @@ const TYPES: readonly string[] = [
 export function registerConditionMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
   new Gauge({
     name: 'radondb_automation_condition',
-    help: '1 for each condition of storage, autoscaling, maintenance, roles, the proxy and sites, with its reason.',
+    help: '1 for each condition of storage, memory, autoscaling, maintenance, roles, the proxy and sites, with its reason.',
     labelNames: ['namespace', 'cluster', 'mysql_cluster', 'condition', 'reason'],
     registers: [registry],
     collect() {

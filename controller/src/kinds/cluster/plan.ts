@@ -53,6 +53,7 @@ import { fencedForRestore } from './restores.ts';
 import { electionSettings, selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
+import { outOfMemory } from './status/out-of-memory.ts';
 import { storedStatus } from './status/part.ts';
 import { siteGaps } from './status/site-gaps.ts';
 import { judgeFit } from './storage/fit.ts';
@@ -139,6 +140,7 @@ export function planMysqlCluster(observed: Observation): Plan {
     planRestore(planBootstrap(observation, cluster, kept), rollout),
     tlsStatus(observation, inForce, tls),
     siteGaps(observation, cluster),
+    outOfMemory(observation),
     planProxy(observation, inForce, tls, kept?.defaultsVersion),
     copy,
   ]);

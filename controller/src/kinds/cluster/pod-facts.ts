@@ -72,6 +72,20 @@ function waitsForImage({ state }: Readonly<Record<string, unknown>>): boolean {
   return /^(Err)?Image/.test(String(recordOf(recordOf(state)['waiting'])['reason']));
 }
 
+/** The state of the member's container, and its latest termination. */
+export function containerOf(
+  status: unknown,
+): Record<'state' | 'ended', Readonly<Record<string, unknown>>> {
+  const { containerStatuses } = recordOf(status);
+  const { state, lastState } = recordOf(
+    (Array.isArray(containerStatuses) ? containerStatuses : []).find(
+      (it) => recordOf(it)['name'] === MYSQL_CONTAINER,
+    ),
+  );
+  const ended = recordOf(state)['terminated'] ?? recordOf(lastState)['terminated'];
+  return { state: recordOf(state), ended: recordOf(ended) };
+}
+
 export function isPodReady(status: unknown): boolean {
   const { conditions } = recordOf(status);
   return (Array.isArray(conditions) ? conditions : [])

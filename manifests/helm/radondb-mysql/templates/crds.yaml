@@ -6184,6 +6184,26 @@ spec:
                             afterMs:
                               type: number
                               description: Milliseconds since the start of the change.
+                oomKills:
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  description: The latest times that a member ran out of memory, newest first.
+                  items:
+                    type: object
+                    required:
+                      - member
+                      - at
+                      - killed
+                    properties:
+                      member:
+                        type: string
+                        description: The member that ran out of memory.
+                      at:
+                        type: string
+                        description: When it was killed (RFC 3339).
+                      killed:
+                        type: string
+                        description: "What the kernel killed: mysqld or container."
                 operations:
                   type: array
                   x-kubernetes-list-type: map

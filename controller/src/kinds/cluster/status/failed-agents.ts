@@ -2,8 +2,7 @@
 import { CONDITION_REASONS, type Condition, recordOf } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
-import { isPodReady } from '../pod-facts.ts';
-import { MYSQL_CONTAINER } from '../resources/pod-template.ts';
+import { containerOf, isPodReady } from '../pod-facts.ts';
 
 /** The agent's exit code for a cause that a restart does not remove (sysexits.h). */
 const EX_CONFIG = 78;
@@ -28,17 +27,11 @@ export function failedAgentConditions(
 }
 
 function whyRefused(status: unknown): string | null {
-  const { containerStatuses } = recordOf(status);
-  const { state, lastState } = recordOf(
-    (Array.isArray(containerStatuses) ? containerStatuses : []).find(
-      (it) => recordOf(it)['name'] === MYSQL_CONTAINER,
-    ),
-  );
-  const ended = recordOf(state)['terminated'] ?? recordOf(lastState)['terminated'];
-  const { exitCode, message } = recordOf(ended);
+  const { state, ended } = containerOf(status);
+  const { exitCode, message } = ended;
   if (exitCode !== EX_CONFIG) return null;
   if (typeof message === 'string' && message !== '') return message;
   // One such exit can be due to a ConfigMap that the kubelet has not updated yet.
-  const isRepeated = recordOf(recordOf(state)['waiting'])['reason'] === 'CrashLoopBackOff';
+  const isRepeated = recordOf(state['waiting'])['reason'] === 'CrashLoopBackOff';
   return isRepeated ? 'see the log of its agent' : null;
 }

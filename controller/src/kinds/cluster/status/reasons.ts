@@ -17,6 +17,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   sharedZone: 'SharedZone',
   /** Present only while the memory limit has no room for the agent's workers. */
   memoryLow: 'MemoryLow',
+  /** Present for an hour after a member ran out of memory. */
+  outOfMemory: 'OutOfMemory',
   foreignKeysUnsafe: 'ForeignKeysUnsafe',
   /** A change waits for the maintenance window. */
   maintenancePending: 'MaintenancePending',
@@ -58,6 +60,8 @@ export const CONTROLLER_REASONS = Object.freeze({
   majorityInOneZone: 'MajorityInOneZone',
   /** MemoryLow: mysqld, the agent and its workers together can exceed the limit. */
   noRoomForWorkers: 'NoRoomForWorkers',
+  /** OutOfMemory: the kernel killed mysqld or its container. */
+  oomKilled: 'OOMKilled',
   /** ForeignKeysUnsafe: MySQL 9.7 enforces foreign keys in the SQL layer. */
   nativeForeignKeysOff: 'NativeForeignKeysOff',
   /** Initialized, Ready, Reconciling: spec.initSql has not finished. */

@@ -1,0 +1,49 @@
+/** Reads the memory controller of this container, with cgroup v1 or v2. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The lines of `memory.stat` that the kernel cannot reclaim, in cgroup v2 and in v1. */
+const HELD =
+  /^(?:anon|shmem|kernel_stack|pagetables|sock|slab_unreclaimable|total_rss|total_shmem) (\d+)$/gm;
+
+/** The reads are synchronous: they take microseconds, and a stalled disk can fill the thread pool. */
+export interface MemoryCgroup {
+  /** The memory in use. The page cache counts as free, unlike in `memory.current`. */
+  heldBytes(): number;
+  /** How many of its processes the kernel has killed for lack of memory. */
+  oomKills(): number;
+}
+
+/** @returns null if the cgroup cannot be read */
+export function findMemoryCgroup(root = '/', pid: number | 'self' = 'self'): MemoryCgroup | null {
+  const own = read(join(root, `proc/${pid}/cgroup`));
+  const v1 = /^\d+:(?:\w+,)*memory(?:,\w+)*:(.*)$/m.exec(own)?.[1];
+  const mount = join(root, 'sys/fs/cgroup', v1 === undefined ? '' : 'memory');
+  // Unless the container sees the cgroups of the node, its own is at the top of the mount.
+  const folder = [join(mount, v1 ?? /^0::(.*)$/m.exec(own)?.[1] ?? ''), mount].find((it) =>
+    existsSync(join(it, 'memory.stat')),
+  );
+  if (folder === undefined) return null;
+  const stat = join(folder, 'memory.stat');
+  const events = join(folder, v1 === undefined ? 'memory.events' : 'memory.oom_control');
+  return {
+    heldBytes: () => parseHeldBytes(read(stat)),
+    oomKills: () => parseOomKills(read(events)),
+  };
+}
+
+export function parseHeldBytes(stat: string): number {
+  return [...stat.matchAll(HELD)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+}
+
+export function parseOomKills(events: string): number {
+  return Number(/^oom_kill (\d+)$/m.exec(events)?.[1] ?? 0);
+}
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,41 @@
+/** Reads how much memory the client sessions and the buffer pool use. */
+import type { Session } from '@radondb/mysql/client';
+import type { MemorySample } from '../core/memory-usage.ts';
+import { IS_CLIENT, IS_COMMITTING } from './disk-writers.ts';
+
+const MOST_SESSIONS = 64;
+
+const bytesOf = (
+  instrument: string,
+  level = 'CURRENT',
+): string => `(SELECT GREATEST(${level}_NUMBER_OF_BYTES_USED, 0)
+  FROM performance_schema.memory_summary_by_thread_by_event_name
+  WHERE THREAD_ID = largest.thread AND EVENT_NAME = 'memory/sql/${instrument}')`;
+
+/** KILL would not release a session that waits for an acknowledgement (fact 1). */
+const SESSIONS = `SELECT id, total, running, ${bytesOf('JSON')} AS json_bytes,
+    ${bytesOf('String::value')} AS string_bytes, ${bytesOf('String::value', 'HIGH')} AS peak_bytes
+  FROM (SELECT THREAD_ID AS thread, PROCESSLIST_ID AS id, TOTAL_MEMORY AS total,
+      (PROCESSLIST_COMMAND <> 'Sleep' OR NAME LIKE '%event_worker')
+        AND NOT PROCESSLIST_STATE <=> 'Sending to client' AS running
+    FROM performance_schema.threads WHERE ${IS_CLIENT} AND NOT ${IS_COMMITTING}
+    HAVING running OR total > 8000000 ORDER BY total DESC LIMIT ${MOST_SESSIONS}) largest`;
+
+const POOL = `SELECT SUM(POOL_SIZE - FREE_BUFFERS) * @@innodb_page_size AS bytes
+  FROM information_schema.INNODB_BUFFER_POOL_STATS`;
+
+export async function sampleMemory(session: Session): Promise<Omit<MemorySample, 'heldBytes'>> {
+  const rows = await session.rows(SESSIONS);
+  const [pool] = await session.rows(POOL);
+  return {
+    poolBytes: Number(pool?.['bytes']),
+    sessions: rows.map((row) => ({
+      id: Number(row['id']),
+      isRunning: Number(row['running']) === 1,
+      totalBytes: Number(row['total']),
+      jsonBytes: Number(row['json_bytes']),
+      stringBytes: Number(row['string_bytes']),
+      peakStringBytes: Number(row['peak_bytes']),
+    })),
+  };
+}

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MemoryUsage } from '../../src/core/memory-usage.ts';
+
+const MIB = 2 ** 20;
+
+function session(id: number, { other = 0, json = 0, string = 0, peak = 4096, isRunning = true }) {
+  const totalBytes = (other + json + string) * MIB;
+  return {
+    id,
+    isRunning,
+    totalBytes,
+    jsonBytes: json * MIB,
+    stringBytes: string * MIB,
+    peakStringBytes: peak * MIB,
+  };
+}
+
+/** A member with 4096 MiB, of which 256 are the reserve. Each call is a round of the guard. */
+function aGuard(startMib: number) {
+  const usage = new MemoryUsage(4096 * MIB);
+  const round = (held: number, sessions, { pool = 0, nowMs = 0 } = {}): number[] => {
+    if (!usage.hasGrown(held * MIB)) return [];
+    const victims = usage.toEnd({ heldBytes: held * MIB, poolBytes: pool * MIB, sessions }, nowMs);
+    for (const { id } of victims) usage.recordEnded(id, nowMs);
+    return victims.map(({ id }) => id);
+  };
+  round(startMib, []);
+  return round;
+}
+
+test('at the reserve, only as many sessions are closed as are necessary', () => {
+  const round = aGuard(3000);
+  const sessions = [session(1, { other: 300 }), session(2, { other: 500, isRunning: false })];
+  assert.deepEqual(round(3830, sessions), []);
+  assert.deepEqual(round(3850, sessions), [2]);
+  assert.deepEqual(round(3870, sessions), [1]);
+});
+
+test('a small session is spared while a large one frees its memory, but not for ever', () => {
+  const round = aGuard(3000);
+  const sessions = [session(1, { other: 700 }), session(2, { other: 50 })];
+  round(3800, sessions);
+  assert.deepEqual(round(3850, sessions), [1]);
+  assert.deepEqual(round(3900, sessions), []);
+  assert.deepEqual(round(3950, sessions, { nowMs: 3_000 }), [2]);
+});
+
+test('ordinary sessions are not blamed for the growth of something else', () => {
+  const round = aGuard(3000);
+  for (const held of [3500, 3900, 4090])
+    assert.deepEqual(round(held, [session(1, { other: 5, json: held / 1e6 })]), []);
+});
+
+test('a query may use memory that the allocator has kept', () => {
+  const round = aGuard(3900);
+  for (const json of [100, 200, 300]) assert.deepEqual(round(3905, [session(1, { json })]), []);
+});
+
+test('a string needs room for its copy', () => {
+  const round = aGuard(2000);
+  const idle = session(2, { string: 1500, isRunning: false });
+  for (const string of [500, 900])
+    assert.deepEqual(round(2000 + string, [session(1, { string }), idle]), []);
+  assert.deepEqual(round(3600, [session(1, { string: 1600, peak: 1600 }), idle]), []);
+  round(2900, []);
+  assert.deepEqual(round(2950, [session(1, { string: 950 }), idle]), [1]);
+});
+
+for (const [cause, pool, others, expected] of [
+  ['nothing else', 0, [], [1]],
+  ['the buffer pool', 450, [], []],
+  ['another session', 0, [session(2, { other: 800 })], []],
+] as const)
+  test(`growth beside a JSON aggregate that ${cause} explains`, () => {
+    const round = aGuard(1000);
+    round(1450, [session(1, { json: 1 }), ...others], { pool });
+    assert.deepEqual(
+      round(1900, [session(1, { json: 2 }), ...others], { pool: 2 * pool }),
+      expected,
+    );
+  });
