@@ -5,7 +5,6 @@
 import type { GrayFault, PlannedFault } from './fault-plan.ts';
 import {
   addressOf,
-  agentOf,
   bothOf,
   type InjectContext,
   type Injection,
@@ -123,13 +122,14 @@ const FAULTS: Record<GrayFault, (scene: Scene) => Promise<void>> = {
       .finally(() => s.context.cluster.send(away, 'SIGCONT'));
   },
   'late-promise': (s) =>
-    s.withDisks(s.spares.map(agentOf), { disk: 'slow', slowMs: 1_500 }, async () => {
+    s.withSyncs(s.spares, { files: 'agent/member', delayMs: 1_500, isIdle: true }, async () => {
       // The primary dies with a transaction that no replica has.
       await s.withSyncs([s.primary], STUCK_BINLOG, async () => {
         await pause(500, s.context.signal);
         s.kill([mysqldOf(s.primary)]);
       });
-      await s.moves(9_000);
+      // A crash soon after another failover also waits for the failover delay.
+      await s.moves(7_000);
     }),
   'restart-during-clone': (s) =>
     s.withSyncs(s.replicas, { files: '#ib_', delayMs: 12_000, isIdle: false }, async () => {

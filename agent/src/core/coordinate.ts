@@ -19,13 +19,7 @@ import { timeoutExtensionMs } from './lateness.ts';
 import type { LeaderDecision, LeaderView, MemberObservation } from './leader-view.ts';
 import { isKnownToDiffer, NON_PROMOTABLE_PATIENCE_MS } from './roles.ts';
 import { isMigrating, isStandby } from './site.ts';
-import {
-  canCommit,
-  hasSlowDisk,
-  judgeCommits,
-  replacementsOf,
-  spareHungPrimary,
-} from './stalled-primary.ts';
+import { hasSlowDisk, judgeCommits, spareHungPrimary, stuckPromotion } from './stalled-primary.ts';
 import {
   fasterCandidate,
   RESTART_MS,
@@ -280,9 +274,8 @@ function overtaken(
       ({ member }) => member === primary || !isKnownToDiffer(member, view.state, view.election),
     );
   const elected = current.find(({ member }) => member === primary);
-  const isStuck = elected?.mysqld === 'hung' || elected?.disk === 'failed';
-  if (isStuck && canCommit(view.state, replacementsOf(view, primary)))
-    return `${elected.disk === 'failed' ? 'the volume' : 'mysqld'} of ${primary} stopped responding during its promotion`;
+  const stuck = elected && stuckPromotion(view, elected);
+  if (stuck) return stuck;
   if (elected?.mysqld === 'starting') {
     const running = current.filter(({ mysqld }) => mysqld === 'up');
     if (running.length < quorumOf(view.state.config.voters.length)) return null;
@@ -331,6 +324,7 @@ function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   return {
     do: 'revoke',
     cause: failure.cause,
+    ...(failure.isSlowDisk && { reason: 'SlowDisk' }),
     noticedAgoMs: Math.max(failure.noticedAgoMs ?? failure.agoMs, sight?.outageMs ?? 0),
   };
 }
@@ -391,6 +385,7 @@ function whileLeader(view: LeaderView, forMs: number): number {
 
 interface Failure {
   readonly cause: string;
+  readonly isSlowDisk?: true;
   /** The upper bound on the time since it began. */
   readonly agoMs: number;
   /** The time since it was detected, if that differs from `agoMs`. */
@@ -436,9 +431,10 @@ function mysqldFailure(
     const what = health.paused ? 'cannot renew its lease' : 'stopped reporting its health';
     return whileLeader(view, agoMs) > times.reportMs ? { cause: `${name} ${what}`, agoMs } : null;
   }
-  if (whileLeader(view, agoMs) > times.openingMs)
-    return { cause: `${name} is not accepting clients: ${health.why}`, agoMs };
-  return null;
+  if (whileLeader(view, agoMs) <= times.openingMs) return null;
+  const cause = `${name} is not accepting clients: ${health.why}`;
+  if (!hasSlowDisk(health)) return { cause, agoMs };
+  return { cause: `${cause}, and its disk is slow`, agoMs, isSlowDisk: true };
 }
 
 function mysqldVerb(mysqld: MemberHealth['mysqld']): string {

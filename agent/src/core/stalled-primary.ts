@@ -19,6 +19,7 @@ const STARVED_MS = 8_000;
 const RESTART_HUNG_MS = 90_000;
 /** The time that mysqld gets after a stall of its disk has ended. */
 const RECOVERY_MS = 10_000;
+const STUCK_SYNC_MS = 15_000;
 const ENGINE_COMMIT_MS = 300_000;
 /** A move has not helped if the next primary stalls this soon. */
 const RECURS_WITHIN_MS = 60_000;
@@ -38,7 +39,7 @@ export function canCommit({ config }: ClusterState, voters: readonly MemberHealt
 }
 
 /** The fit voters other than the primary. */
-export function replacementsOf(
+function replacementsOf(
   { state, members }: LeaderView,
   primary: string,
   accepts: (sight: MemberObservation) => boolean = () => true,
@@ -76,6 +77,20 @@ export function spareHungPrimary(view: LeaderView, primary: string): LeaderDecis
     ? 'Its volume is stalled or slow, so a restart would not help: check the storage'
     : `It is restarted if it does not recover within ${RESTART_HUNG_MS / 1_000} s`;
   return stalled(`mysqld of ${primary} is not responding, and ${why}. ${next}`);
+}
+
+/** The reason to replace an elected member that has not opened yet, or null. */
+export function stuckPromotion(
+  view: LeaderView,
+  { member, mysqld, disk }: MemberHealth,
+): string | null {
+  // On a shared device, a hung volume looks saturated for minutes.
+  const waitsLong =
+    disk === 'waiting' && (view.members.get(member)?.unchangedMs ?? 0) >= STUCK_SYNC_MS;
+  const what = disk === 'failed' || waitsLong ? 'the volume' : mysqld === 'hung' ? 'mysqld' : null;
+  const others = replacementsOf(view, member).filter((it) => !hasSlowDisk(it));
+  if (what === null || !canCommit(view.state, others)) return null;
+  return `${what} of ${member} stopped responding during its promotion`;
 }
 
 export function hasSlowDisk({ disk, syncMs = 0 }: MemberHealth): boolean {

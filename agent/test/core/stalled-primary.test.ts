@@ -176,11 +176,15 @@ test('an election prefers a voter whose disk is not slow', () => {
 
 test('an elected member that hangs is replaced if the others can do without it', () => {
   const elected = { state: anOpenCluster(revoke(2), elect(2, 'A')), phaseForMs: 16_000 };
-  for (const A of [{ disk: 'failed' }, { mysqld: 'hung' }]) {
+  for (const A of [{ disk: 'failed' }, { disk: 'waiting' }, { mysqld: 'hung' }]) {
     assert.equal(decide({ ...elected, A }), 'revoke');
     assert.equal(decide({ ...elected, A, C: { mysqld: 'starting' } }), 'Preparing');
   }
-  assert.equal(decide({ ...elected, A: { disk: 'waiting' } }), 'Preparing');
+  assert.equal(
+    decide({ ...elected, A: { disk: 'waiting', sight: { unchangedMs: 9_000 } } }),
+    'Preparing',
+  );
+  assert.equal(decide({ ...elected, A: { disk: 'waiting' }, C: { syncMs: 900 } }), 'Preparing');
 });
 
 test('the health table counts only uninterrupted reports', () => {
