@@ -30,7 +30,7 @@ export interface CommitWatch {
   /** The connections that have been committing in every sample since the wait began. */
   readonly waiting: readonly number[];
   readonly waitedMs: number;
-  /** The time since the binlog last grew or the disk last explained the wait. */
+  /** The time since the disk last explained the wait. */
   readonly idleMs: number;
   /** `binlogBytes` before each of the last commits, oldest first. */
   readonly marks: readonly number[];
@@ -53,12 +53,11 @@ export function watchCommits(watch: CommitWatch | null, sample: CommitSample): C
   const elapsedMs = Math.min(MAX_INTERVAL_MS, sample.atMs - last.atMs);
   const waitedMs = watch.waitedMs + elapsedMs;
   const isExcused = disk === 'blocked' || (disk === 'busy' && waitedMs < BUSY_DISK_MS);
-  const isWorking = isExcused || binlogBytes !== last.binlogBytes;
   return {
     last: sample,
     waiting,
     waitedMs,
-    idleMs: isWorking ? 0 : watch.idleMs + elapsedMs,
+    idleMs: isExcused ? 0 : watch.idleMs + elapsedMs,
     marks,
   };
 }
@@ -66,6 +65,7 @@ export function watchCommits(watch: CommitWatch | null, sample: CommitSample): C
 export function commitWaitOf(watch: CommitWatch | null): MemberHealth['commitWait'] {
   if (watch === null || watch.waitedMs < COMMIT_WAIT_MS) return undefined;
   const { binlogBytes, lacksAcknowledgements } = watch.last;
+  // Growth alone is no progress: new commits are still written while an earlier sync is stuck.
   const allowedMs = Math.max(COMMIT_WAIT_MS, (binlogBytes - (watch.marks[0] ?? 0)) / BYTES_PER_MS);
   return {
     forMs: Math.round(watch.waitedMs),

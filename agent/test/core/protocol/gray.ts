@@ -55,8 +55,7 @@ export function observes(world: ProtocolWorld, node: Node): void {
     executed: mysql.executed,
     committing: mysql.binlog.filter((tx) => !mysql.committed.has(tx)).map(({ id }) => id),
     lacksAcknowledgements: mysql.waiting && !isBinlogStuck(world, node),
-    // Later commits queue up without reaching the binlog.
-    binlogBytes: 1 + mysql.committed.size,
+    binlogBytes: 1 + mysql.binlog.length,
     disk: 'idle',
   });
   const to = fasterVoter({
