@@ -69,7 +69,11 @@ class Scene {
   async withDisks(targets: readonly Target[], how: Omit<MachineTrouble, 'clockMs'>, work: Work) {
     const { cluster } = this.context;
     await cluster.trouble(targets, { ...how, clockMs: 0 });
-    await work().finally(() => cluster.trouble(targets, { disk: 'works', clockMs: 0 }));
+    try {
+      await work();
+    } finally {
+      await cluster.trouble(targets, { disk: 'works', clockMs: 0 });
+    }
   }
 
   async withSyncs(members: readonly MemberView[], syncs: typeof STUCK_BINLOG, work: Work) {
@@ -84,7 +88,11 @@ class Scene {
     const ways = (it: MemberView) =>
       this.waysFrom(it).map((way) => ({ ...way, fromPort: addressOf(it).port }));
     await cluster.cut(servers.flatMap(ways));
-    await work().finally(() => cluster.mend());
+    try {
+      await work();
+    } finally {
+      await cluster.mend();
+    }
   }
 
   waysFrom(member: MemberView): readonly Way[] {
@@ -162,7 +170,8 @@ const FAULTS: Record<GrayFault, (scene: Scene) => Promise<void>> = {
     const moved = s.moves(60_000).then(() => true);
     do {
       await cluster.cut(s.waysFrom(s.primary));
-      await pause(1_200, signal).finally(() => cluster.mend());
+      await pause(1_200, signal);
+      await cluster.mend();
     } while (!(await Promise.race([moved, pause(800, signal)])));
   },
 };
