@@ -38,7 +38,8 @@ describe('a primary that waits for acknowledgements', { skip }, () => {
     );
 
   it('waits without end, at the safe point, and does not acknowledge by itself', async () => {
-    const { semiSync } = await primary.server.sql.observe();
+    const { waits, waitedMs, ...semiSync } = (await primary.server.sql.observe()).semiSync;
+    assert.equal(waitedMs > 0, waits > 0);
     assert.deepEqual(
       { ...semiSync, sourceClients: 0, acknowledgedCommits: 0 },
       {
