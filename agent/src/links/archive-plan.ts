@@ -22,9 +22,15 @@ export function planCatchUp(archive: Archive, executed: GtidSet, writer: SiteWri
   const stored = [...archive.spans, archive.marker].flatMap((it) => it?.writer ?? []);
   // The base of a site's writer also has its barrier, which the base in the archive lacks.
   const same = stored.find(({ epoch, uuid }) => epoch === writer.epoch && uuid === writer.uuid);
+  // A primary that is elected again keeps its UUID, so the standby can have its later writes already.
+  const [again] = stored
+    .filter(({ epoch, uuid }) => epoch > writer.epoch && uuid === writer.uuid)
+    .filter(({ base }) => containsGtids(parseGtidSet(base), parseGtidSet(writer.base)))
+    .toSorted((a, b) => b.epoch - a.epoch);
+  const live = { writer: again ?? same ?? writer, gtids: executed };
   // In a later term, the rules of the sites decide what has diverged.
   const isCurrent = stored.every(({ term }) => term <= writer.term);
-  requireOneHistory(archive, isCurrent ? { writer: same ?? writer, gtids: executed } : undefined);
+  requireOneHistory(archive, isCurrent ? live : undefined);
   const known = unionGtids(executed, parseGtidSet(writer.base));
   const spans = archive.spans.filter(
     ({ gtids, writer: { uuid, epoch } }) =>

@@ -48,3 +48,7 @@ for (const { rule, what, noticed, pinned, world } of SITE_MUTATIONS) {
     assert.fail(`not detected in ${MAX_SEEDS} runs`);
   });
 }
+
+test('a primary that is elected again with its UUID does not fork the archive', () => {
+  assert.equal(runSites({ archives: true, seed: 76 }).violation, null);
+});
