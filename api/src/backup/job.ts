@@ -91,6 +91,8 @@ const requestSchema = Type.Object({
   store: Type.Unsafe<StoreSettings>(Type.Object({})),
   timeline: timelineSchema,
   task: taskSchema,
+  /** When the controller created the Job, by its own clock. */
+  requestedAtMs: Type.Optional(Type.Number()),
 });
 
 const progressSchema = Type.Object({

@@ -11,7 +11,7 @@ import { readObject, type Store, type StoreCall } from '../store/store.ts';
 import { decodeObject, encodeObject } from './codec.ts';
 
 const FORMAT = 1;
-const NAME = /\/([a-z]+)-\d{8}T\d{9}Z-([0-9a-f]{32})\.json(\.zst\.age)?$/;
+const NAME = /\/([a-z]+)-(\d{8}T\d{9}Z)-([0-9a-f]{32})\.json(\.zst\.age)?$/;
 const LISTINGS = 3;
 const MAX_REPLAY_FAILURES = 20;
 
@@ -96,7 +96,9 @@ export async function writeRecord<Written extends Kind>(
   const earlier = (await listRecords(store, timeline, call)).filter((it) => it.kind === kind);
   if (earlier.at(-1)?.digest === digest) return;
   const recipients = 'recipients' in value ? value.recipients : [];
-  const time = new Date().toISOString().replaceAll(/[-:.]/g, '');
+  // The key must sort last, even if the previous writer's clock was ahead.
+  const atMs = Math.max(Date.now(), (earlier.at(-1)?.atMs || 0) + 1);
+  const time = new Date(atMs).toISOString().replaceAll(/[-:.]/g, '');
   const key = `${recordsFolder(timeline)}${kind}-${time}-${digest}.json`;
   if (recipients.length === 0) await store.put(key, json, call);
   else await store.put(`${key}.zst.age`, encodeObject([json], { recipients }), call);
@@ -122,6 +124,7 @@ export async function updateChecks(
 interface Entry {
   readonly key: string;
   readonly kind: string;
+  readonly atMs: number;
   readonly digest: string;
   readonly isEncrypted: boolean;
 }
@@ -133,8 +136,10 @@ function recordsFolder(timeline: Timeline): string {
 async function listRecords(store: Store, timeline: Timeline, call: StoreCall): Promise<Entry[]> {
   const entries: Entry[] = [];
   for await (const { key } of store.list(recordsFolder(timeline), call)) {
-    const [, kind, digest = '', suffix] = NAME.exec(key) ?? [];
-    if (kind !== undefined) entries.push({ key, kind, digest, isEncrypted: suffix !== undefined });
+    const [, kind, time = '', digest = '', suffix] = NAME.exec(key) ?? [];
+    const atMs = Date.parse(time.replace(/(....)(..)(..T..)(..)(..)/, '$1-$2-$3:$4:$5.'));
+    if (kind !== undefined)
+      entries.push({ key, kind, atMs, digest, isEncrypted: suffix !== undefined });
   }
   return entries;
 }

@@ -158,10 +158,17 @@ function knownSchedules({
   policy,
   nowMs,
 }: RetentionInput): Records['retention']['schedules'] {
-  const missing = (records.retention?.schedules ?? [])
+  const known = records.retention?.schedules ?? [];
+  // A slow clock must not make a schedule look as if it had been gone for long.
+  const seenAt = (name: string): number =>
+    Math.max(nowMs, known.find((it) => it.name === name)?.seenAtMs ?? 0);
+  const missing = known
     .filter(({ name }) => !policy.schedules.some((it) => it.name === name))
     .filter(({ seenAtMs, forMs }) => seenAtMs + Math.max(forMs, REMEMBERED_MS) > nowMs);
-  return [...policy.schedules.map((rule) => ({ ...rule, seenAtMs: nowMs })), ...missing];
+  return [
+    ...policy.schedules.map((rule) => ({ ...rule, seenAtMs: seenAt(rule.name) })),
+    ...missing,
+  ];
 }
 
 function defaultRule(): { last: number; forMs: number } {

@@ -6,6 +6,7 @@ import { isMark } from '../backups/marks.ts';
 import { hasSnapshots } from '../backups/snapshots.ts';
 import { BackupError } from '../errors.ts';
 import { readObject, StoreError } from '../store/store.ts';
+import { jobTime } from './clocks.ts';
 import type { Job } from './job.ts';
 
 /** The `delete` task. It succeeds if the backup is already gone. */
@@ -38,7 +39,7 @@ export async function removeBackup(job: Job, id: string): Promise<void> {
   const names: string[] = [];
   for await (const { key } of store.list(folder, { signal })) names.push(key.slice(folder.length));
   const { manifest, started } = BACKUP_FILES;
-  if (heldUntilMs(names) > Date.now()) {
+  if (heldUntilMs(names) > jobTime(job)) {
     throw new BackupError('BackupInUse', `Cannot delete backup ${id}: a restore is reading it`);
   }
   // B2: a backup must not exist without its data, even if this is interrupted.

@@ -9,6 +9,10 @@ export interface Job {
   readonly timeline: Timeline;
   readonly signal: AbortSignal;
   readonly report: Report;
+  /** The clock of the Job's node. @default Date.now */
+  readonly now?: (() => number) | undefined;
+  /** The controller's clock. It is late by the time that the pod took to start. */
+  readonly controllerNow?: (() => number) | undefined;
   /** The bytes that the server of a verification may use. Without it, the server is small. */
   readonly serverMemory?: (() => Promise<number | undefined>) | undefined;
 }

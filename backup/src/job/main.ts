@@ -35,7 +35,7 @@ export async function runJob(signal: AbortSignal, pod: JobPod): Promise<number> 
   const result: JobResult = {};
   let exitCode = 0;
   try {
-    const { store: settings, timeline, task } = readRequest(env);
+    const { store: settings, timeline, task, requestedAtMs } = readRequest(env);
     if ((env['RADONDB_NAMESPACE'] ?? timeline.namespace) !== timeline.namespace)
       throw new BackupError(
         'InvalidRequest',
@@ -49,7 +49,8 @@ export async function runJob(signal: AbortSignal, pod: JobPod): Promise<number> 
         report({ ...current(), message });
       },
     });
-    const job = { store, timeline, signal, report, serverMemory: pod.serverMemory };
+    const controllerNow = requestedAtMs ? () => requestedAtMs + performance.now() : undefined;
+    const job = { store, timeline, signal, report, controllerNow, serverMemory: pod.serverMemory };
     await runTask(job, task, { pod, log, result });
     log.info(result, 'the Job has finished');
   } catch (error) {

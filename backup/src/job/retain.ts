@@ -23,6 +23,7 @@ import { hasSnapshots } from '../backups/snapshots.ts';
 import { BackupError } from '../errors.ts';
 import { describeFork } from '../restore/branches.ts';
 import { checkSuccessors } from './check-successors.ts';
+import { agreedTime, describeSkew, jobTime, readClocks } from './clocks.ts';
 import { removeBackup, removeTimeline } from './delete-backup.ts';
 import { failureOf } from './failure.ts';
 import type { Job } from './job.ts';
@@ -63,7 +64,15 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
     });
   };
   if (policy !== undefined)
-    await attempt(() => apply(job, policy, { deleted, attempt, maxReadBytes, replaces }));
+    await attempt(async () => {
+      await requireOneHistory(job);
+      const clocks = await readClocks(job);
+      // The time stands still, so that the window cannot move past a backup while it is checked.
+      const now = (): number => agreedTime(clocks);
+      await apply({ ...job, now }, policy, { deleted, attempt, maxReadBytes, replaces });
+      const skew = describeSkew(clocks);
+      if (skew !== undefined) throw new Error(skew);
+    });
   if (replaces !== undefined)
     await attempt(() => recordReplacement(store, timeline, replaces, { signal }));
   await attempt(() => updateIndexes(job));
@@ -77,6 +86,14 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
   };
 }
 
+async function requireOneHistory({ store, timeline, signal }: Job): Promise<void> {
+  const content = await new TimelineReader(store, { signal }).own(timeline);
+  if (branchesOf(content).length > 0) {
+    const advice = `Nothing is deleted from it. To continue in a new timeline, run "${separateCommand(timeline, 'new-timeline')}"`;
+    throw new BackupError('HistoryForked', `${describeFork(content)}. ${advice}`);
+  }
+}
+
 async function apply(
   job: Job,
   policy: RetentionPolicy,
@@ -87,13 +104,7 @@ async function apply(
   // The result of a killed Job is lost, and the controller still has the objects of its deletions.
   const named = Object.values(policy.keepers).flat();
   for (const id of records.retention?.deleted ?? []) if (named.includes(id)) deleted.add(id);
-  const content = await new TimelineReader(store, { signal }).own(timeline);
-  if (branchesOf(content).length > 0) {
-    const advice = `Nothing is deleted from it. To continue in a new timeline, run "${separateCommand(timeline, 'new-timeline')}"`;
-    throw new BackupError('HistoryForked', `${describeFork(content)}. ${advice}`);
-  }
-  // The window must not move past the checked backup while the check runs.
-  const nowMs = Date.now();
+  const nowMs = jobTime(job);
   const read = async (earlier: readonly StoredBackup[] = []) => {
     const catalog = await listBackups(store, timeline, { signal });
     return planRetention({ catalog, records, earlier, policy, nowMs });
@@ -169,7 +180,7 @@ async function markKeepers(
 
 /** The timelines that the data came from, if they ended before the window began. */
 async function endedTimelines(
-  { store, timeline, signal }: Job,
+  { store, timeline, signal, now }: Job,
   { windowMs = 0 }: RetentionPolicy,
   replaces: string | undefined,
 ): Promise<readonly Timeline[]> {
@@ -179,7 +190,7 @@ async function endedTimelines(
   let hasReplacement = replaces !== undefined;
   for (const it of all.filter(({ clusterId }) => clusterId !== timeline.clusterId)) {
     const [own, other] = [await reader.own(timeline), await reader.own(it)];
-    const hasEnded = (periodOf(other)?.untilMs ?? Infinity) < Date.now() - windowMs;
+    const hasEnded = (periodOf(other)?.untilMs ?? Infinity) < jobTime({ now }) - windowMs;
     hasReplacement ||= (own.replacement ?? other.replacement) !== undefined;
     if (branchesOf(other).length > 0) continue;
     if (hasEnded && isRelated(other, own) && beganBefore(other, own)) ended.push(it);
@@ -192,7 +203,7 @@ async function endedTimelines(
 async function expireTimeline(job: Job): Promise<void> {
   const { store, timeline, signal } = job;
   const { backups, unusable, unfinished } = await listBackups(store, timeline, { signal });
-  if ([...backups, ...unfinished].some(({ heldUntilMs }) => heldUntilMs > Date.now())) return;
+  if ([...backups, ...unfinished].some(({ heldUntilMs }) => heldUntilMs > jobTime(job))) return;
   if (backups.length + unusable.length === 0 && !(await hasSnapshots(store, timeline, { signal })))
     return await removeTimeline(job);
   const { spans } = (await new TimelineReader(store, { signal }).own(timeline)).archive;

@@ -17,6 +17,8 @@ export class MemoryStore {
   requests = { list: 0, get: 0, put: 0, delete: 0 };
   /** Called before each request. It may throw. */
   before = (_method, _key) => {};
+  /** The clock that dates its objects. Without it, each object is a millisecond newer. */
+  now;
   #generated;
   #deleted = new Set();
   #clockMs = Date.now();
@@ -39,7 +41,7 @@ export class MemoryStore {
   }
 
   set(key, content) {
-    this.#clockMs += 1;
+    this.#clockMs = this.now?.() ?? this.#clockMs + 1;
     this.objects.set(key, { key, bytes: content.length, modifiedMs: this.#clockMs, content });
   }
 

@@ -10,7 +10,8 @@ export const HOUR_MS = 3_600_000;
 
 /** A Job whose store records its writes and deletes, and calls `before` ahead of each. */
 export async function aJob(t) {
-  const store = new VolumeStore(await aFolder(t), '');
+  const folder = await aFolder(t);
+  const store = new VolumeStore(folder, '');
   const calls: string[] = [];
   const hooks = { before: async (_call: string) => {} };
   for (const method of ['put', 'delete'] as const) {
@@ -23,7 +24,7 @@ export async function aJob(t) {
     };
   }
   const { signal } = new AbortController();
-  return { store, timeline: TIMELINE, signal, report: () => {}, calls, hooks };
+  return { store, folder, timeline: TIMELINE, signal, report: () => {}, calls, hooks };
 }
 
 export const idOf = (last: number) => `20260101T000000Z-${String(last).padStart(8, '0')}`;

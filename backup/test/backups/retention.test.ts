@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { utimes } from 'node:fs/promises';
 import { test } from 'node:test';
 import { backupFolder, timelineFolder } from '@radondb/api/backup';
 import { readArchive } from '../../src/archiver/catalog.ts';
@@ -214,7 +215,8 @@ test('a locked mark does not fail retention, and is deleted when its lock ends',
   const { job, left } = await aLockedMark(t);
   const run = async () => [await retain(job, { policy: BOTH_DAILY }), await left()];
   assert.deepEqual(await run(), [{ deleted: [idOf(1)] }, ['checked-1']]);
-  t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 8 * DAY_MS });
+  const past = new Date(Date.now() - 8 * DAY_MS);
+  await utimes(`${job.folder}/${backupFolder(job.timeline, idOf(1))}checked-1`, past, past);
   assert.deepEqual(await run(), [{ deleted: [idOf(1)] }, ['checked-1']]);
   job.hooks.before = async () => {};
   assert.deepEqual(await run(), [{ deleted: [idOf(1)] }, []]);
@@ -352,9 +354,9 @@ test('an interrupted check continues, and shows its progress', async (t) => {
 test('deletions that did not precede a backup follow it if the store is full', async (t) => {
   const { job } = await aTimeline(t);
   const directory = await aFolder(t);
-  const list = t.mock.method(job.store, 'list').mock;
+  const get = t.mock.method(job.store, 'get').mock;
   const failOnce = (code) =>
-    list.mockImplementationOnce(() => {
+    get.mockImplementationOnce(() => {
       throw new StoreError(code, 'refused');
     });
   const result = {};

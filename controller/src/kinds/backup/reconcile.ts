@@ -74,6 +74,7 @@ export function createBackupReconcile(deps: BackupDeps): Reconcile {
         const operator = { ...deps.operator, agentImage: agentImageOf(deps, backup) };
         const job = backupJob({
           ...plan.job,
+          request: { ...plan.job.request, requestedAtMs: observed.nowMs },
           backup,
           cluster: observed.cluster,
           operator,
