@@ -176,7 +176,12 @@ export async function openSegment(
   store: Store,
   key: string,
   call: StoreCall,
-): Promise<{ header: SegmentHeader; start: Buffer; rest: AsyncIterator<Uint8Array> }> {
+): Promise<{
+  header: SegmentHeader;
+  line: Buffer;
+  start: Buffer;
+  rest: AsyncIterator<Uint8Array>;
+}> {
   const rest = store.get(key, call)[Symbol.asyncIterator]();
   try {
     for (let bytes = Buffer.alloc(0); bytes.length < MAX_HEADER_BYTES; ) {
@@ -185,8 +190,8 @@ export async function openSegment(
       bytes = Buffer.concat([bytes, chunk.value]);
       const end = bytes.indexOf(NEWLINE) + 1;
       if (end === 0) continue;
-      const header = decodeSegmentHeader(key, bytes.subarray(0, end));
-      return { header, start: bytes.subarray(end), rest };
+      const line = bytes.subarray(0, end);
+      return { header: decodeSegmentHeader(key, line), line, start: bytes.subarray(end), rest };
     }
     throw new ArchiveDamagedError(key, 'it is truncated or has no header');
   } catch (error) {

@@ -4,6 +4,7 @@
  */
 import { isRecord } from '@radondb/api';
 import { countGtids, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api/gtid';
+import type { Digest } from '../backups/codec.ts';
 import { digestOf } from '../backups/records.ts';
 import type { StoredObject } from '../store/store.ts';
 
@@ -35,6 +36,8 @@ export interface SegmentHeader {
   readonly lastCommitMs: number;
   /** The size of the binlog file. */
   readonly bytes: number;
+  /** Of the rest, if that is encrypted. It lets a copy be checked without the private key. */
+  readonly stored?: Digest;
 }
 
 /** States that `gtids` has every transaction that was acknowledged before `atMs`. */
@@ -89,8 +92,8 @@ export function keyBefore(timeline: string, gtidCount: number): string {
 
 /** B2: the header determines the content, and the key ends with the digest of the header. */
 export function encodeSegmentHeader(timeline: string, header: SegmentHeader): StoredLine {
-  const { writer, source, before, gtids, lastCommitMs, bytes } = header;
-  const line = lineOf({ writer, source, before, gtids, lastCommitMs, bytes });
+  const { writer, source, before, gtids, lastCommitMs, bytes, stored } = header;
+  const line = lineOf({ writer, source, before, gtids, lastCommitMs, bytes, stored });
   const counts = [unionGtids(before, gtids), before].map((set) =>
     padded(countGtids(set), COUNT_DIGITS),
   );

@@ -3,7 +3,7 @@ import { unionGtids } from '@radondb/api/gtid';
 import { isMissing } from '@radondb/runtime/files';
 import { StoreError } from '../store/store.ts';
 import type { Cut } from './cursor.ts';
-import { type ArchiveTarget, uploadSegment } from './upload.ts';
+import { type ArchiveTarget, DIGESTED_BYTES, uploadSegment } from './upload.ts';
 
 /** Larger parts are not worth a second upload. */
 const SMALL_PART_BYTES = 1024 ** 2;
@@ -29,7 +29,9 @@ export class Merger {
 
   add(cut: Cut, key: string): void {
     const group = this.#groups.at(-1);
-    if (group?.cut.source !== cut.source || group.cut.end !== cut.offset || this.#isDue(group)) {
+    const mostBytes = this.#target.recipients.length > 0 ? DIGESTED_BYTES : Infinity;
+    const adjoins = group?.cut.source === cut.source && group.cut.end === cut.offset;
+    if (!adjoins || this.#isDue(group) || cut.end - group.cut.offset > mostBytes) {
       this.#groups.push({ cut, keys: [key], beganMs: performance.now() });
       return;
     }

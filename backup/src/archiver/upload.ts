@@ -1,12 +1,14 @@
 /** Stores a cut of a local binlog file as a segment. */
 import { createReadStream } from 'node:fs';
 import { binlogHead } from '@radondb/mysql/binlog';
-import { encodeObject } from '../backups/codec.ts';
+import { type Digest, encodeObject, measure } from '../backups/codec.ts';
 import type { Chunks, Store } from '../store/store.ts';
 import type { Cut } from './cursor.ts';
 import { type ArchiveWriter, encodeSegmentHeader, type SegmentHeader } from './format.ts';
 
 const CHUNK_BYTES = 256 * 1024;
+/** An encrypted segment of this much binlog has a digest in its header, however it compresses. */
+export const DIGESTED_BYTES = 16 * 1024 ** 2;
 
 /** Where a member archives to, and what it reads. */
 export interface ArchiveTarget {
@@ -42,18 +44,44 @@ export async function uploadSegment(target: ArchiveTarget, cut: Cut): Promise<Up
   const { source, before, gtids, lastCommitMs } = cut;
   const head = binlogHead(cut.format, before);
   const bytes = head.length + cut.end - cut.offset;
-  const header = { writer, source, before, gtids, lastCommitMs, bytes };
+  const encoded = encodeObject(binlogOf(head, cut), { recipients });
+  const { chunks, stored } = recipients.length > 0 ? await digested(encoded) : { chunks: encoded };
+  const header = { writer, source, before, gtids, lastCommitMs, bytes, ...(stored && { stored }) };
   const { key, line } = encodeSegmentHeader(timeline, header);
   let storedBytes = line.length;
   async function* body(): Chunks {
     yield line;
-    for await (const chunk of encodeObject(binlogOf(head, cut), { recipients })) {
+    for await (const chunk of chunks) {
       storedBytes += chunk.length;
       yield chunk;
     }
   }
-  await store.put(key, body(), { signal, maxBytes: line.length + bytes * 1.01 });
+  // What has been read ahead takes the memory of two buffers.
+  const memory = recipients.length > 0 && { buffers: 1 };
+  try {
+    await store.put(key, body(), { signal, maxBytes: line.length + bytes * 1.01, ...memory });
+  } finally {
+    await encoded[Symbol.asyncIterator]().return?.();
+  }
   return { key, header, storedBytes };
+}
+
+/** The header precedes the body, so only a body that fits in memory gets a digest. */
+async function digested(encoded: Chunks): Promise<{ chunks: Chunks; stored?: Digest }> {
+  const measured = measure(encoded);
+  const rest = measured.chunks[Symbol.asyncIterator]();
+  const ahead: Uint8Array[] = [];
+  async function* chunks(): Chunks {
+    for (let chunk = ahead.shift(); chunk !== undefined; chunk = ahead.shift()) yield chunk;
+    yield* measured.chunks;
+  }
+  for (let bytes = 0; bytes <= DIGESTED_BYTES * 1.05; ) {
+    const next = await rest.next();
+    if (next.done === true) return { chunks: chunks(), stored: measured.digest() };
+    ahead.push(next.value);
+    bytes += next.value.length;
+  }
+  return { chunks: chunks() };
 }
 
 async function* binlogOf(head: Buffer, { file, offset, end }: Cut): Chunks {
