@@ -482,6 +482,45 @@ spec:
                     request:
                       type: string
                       description: The value of the annotation radondb.com/verify that it answers.
+                proof:
+                  type: object
+                  required:
+                    - outcome
+                    - message
+                    - at
+                    - request
+                  description: Whether the previous backup and the archive lead to the data of this backup. See spec.backup.proveRecovery of the cluster.
+                  properties:
+                    outcome:
+                      enum:
+                        - Proven
+                        - Different
+                        - Failed
+                        - Skipped
+                        - Incomplete
+                      type: string
+                      description: "Different: the restored data differs from this backup. Failed: a backup or the archive cannot be restored. Skipped: no comparison is possible, as for the first backup. Incomplete: the Job could not finish."
+                    message:
+                      type: string
+                      description: Details.
+                    base:
+                      type: string
+                      description: ID of the earlier backup.
+                    from:
+                      type: string
+                      description: consistentAt of the earlier backup.
+                    restoreSeconds:
+                      type: integer
+                      description: How long it took to download the earlier backup and to replay the archive.
+                    resources:
+                      type: string
+                      description: CPU and memory of the Job, on which restoreSeconds depends.
+                    at:
+                      type: string
+                      description: When the proof ended.
+                    request:
+                      type: string
+                      description: The value of the annotation radondb.com/verify that it answers.
                 retention:
                   type: object
                   required:
@@ -542,11 +581,15 @@ spec:
                         - delete
                         - retain
                         - find
+                        - prove
                       type: string
                       description: What the Job does.
                     request:
                       type: string
                       description: The value of the annotation radondb.com/verify when it started.
+                    resources:
+                      type: string
+                      description: CPU and memory of the Job, for a proof.
                 jobs:
                   type: integer
                   description: Number of Jobs so far.
@@ -566,6 +609,7 @@ spec:
                         - delete
                         - retain
                         - find
+                        - prove
                       type: string
                       description: What the Job does.
                     failures:

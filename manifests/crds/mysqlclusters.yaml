@@ -2489,7 +2489,10 @@ spec:
                     automatic:
                       type: boolean
                       default: true
-                      description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive."
+                      description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive. It also makes up a scheduled backup that failed for a temporary reason."
+                    proveRecovery:
+                      type: boolean
+                      description: "After each backup, a Job restores the previous one, replays the archive and compares the result with the new backup. It downloads both backups. Default: false."
                     recoveryWindow:
                       type: string
                       maxLength: 32
@@ -5671,6 +5674,25 @@ spec:
                         gtids:
                           type: string
                           description: The source's final GTID set.
+                recoveryProof:
+                  type: object
+                  description: The latest successful proof, with spec.backup.proveRecovery.
+                  properties:
+                    from:
+                      type: string
+                      description: Start of the latest period that consecutive proofs cover (RFC 3339).
+                    until:
+                      type: string
+                      description: Recovery is proven up to this time (RFC 3339).
+                    restoreSeconds:
+                      type: integer
+                      description: How long it took to download the earlier backup and to replay the archive.
+                    resources:
+                      type: string
+                      description: CPU and memory of the Job, on which restoreSeconds depends.
+                    awaitedSince:
+                      type: string
+                      description: Set instead of the other fields while no Backup has a proof.
                 recoverable:
                   type: array
                   x-kubernetes-list-type: atomic

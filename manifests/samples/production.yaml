@@ -68,6 +68,8 @@ spec:
         bucket: example-mysql-backups
         region: eu-central-1
         credentialsSecret: shop-s3
+    # Each backup is compared with a restore of the previous one (docs/guides/prove-recovery.md).
+    proveRecovery: true
     # To encrypt them, run `age-keygen -o identity`, keep a copy of that file outside Kubernetes,
     # and run `kubectl create secret generic shop-backup-key --from-file=identity`.
     # encryption:

@@ -6,7 +6,7 @@
  * - `RADONDB_JOB`: the request, as JSON.
  * - `RADONDB_RESULT_FILE`: the container's termination message, which receives the result.
  * - The variables of `storeVariables()`.
- * - For `backup` and `verify`: `RADONDB_MYSQLD`, a writable /tmp, and `RADONDB_DATA_DIR`: a volume
+ * - For `backup`, `verify` and `prove`: `RADONDB_MYSQLD`, a writable /tmp, and `RADONDB_DATA_DIR`: a volume
  *   that is empty, or has what an earlier Job of the same Backup has left.
  * - For `backup`: `RADONDB_CLUSTER_CONFIG` (the path of cluster.json) and `RADONDB_TLS_DIR`,
  *   mounted as for a member. The Job must be able to reach the members' `mysql` and `api` ports.
@@ -19,6 +19,7 @@ import { refusing } from '../agent-protocol/protocol-error.ts';
 import { MEMBER_PORTS } from '../cluster-config.ts';
 import { makeParser } from '../schema/checker.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
+import { proofResultSchema } from '../v1/recovery-proof.ts';
 import { backupIdSchema, ownerSchema, timelineSchema } from './manifest.ts';
 import { policySchema } from './policy.ts';
 import type { StoreSettings } from './store.ts';
@@ -76,6 +77,8 @@ const taskSchema = Type.Union([
     id: backupIdSchema,
     isSnapshot: Type.Optional(flag),
   }),
+  /** Compares this backup with a restore of the previous one and the archive. */
+  Type.Object({ kind: Type.Literal('prove'), id: backupIdSchema }),
   /** Reports the backup whose owner has this UID. `id` is its ID, if that is known. */
   Type.Object({ kind: Type.Literal('find'), uid: text, id: Type.Optional(text) }),
   Type.Object({ kind: Type.Literal('retain'), ...upkeepSchema.properties }),
@@ -136,6 +139,8 @@ const resultSchema = Type.Object({
       at: text,
     }),
   ),
+  /** Neither does a proof. */
+  proof: Type.Optional(proofResultSchema),
   retention: Type.Optional(
     Type.Object({
       /** The IDs of the deleted backups. One run deletes at most 50. */

@@ -9,6 +9,7 @@ export * from './migration.ts';
 export * from './outages.ts';
 export * from './polarity.ts';
 export * from './reached.ts';
+export * from './recovery-proof.ts';
 export * from './rejected-settings.ts';
 export * from './restore.ts';
 export * from './sites.ts';

@@ -14,6 +14,7 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'PrimaryPlaced',
   'Autoscaling',
   'DataConsistent',
+  'RecoveryProven',
   'StandbyCurrent',
   'AccountsChecked',
   'BinlogEndpointReady',

@@ -5,6 +5,7 @@ import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { API_VERSION } from './group.ts';
 import { metadataOf } from './metadata.ts';
 import { podSettingsSchema } from './pod-settings.ts';
+import { backupProofSchema } from './recovery-proof.ts';
 import { closed, listAtomic } from './structural.ts';
 import { objectNameSchema } from './values.ts';
 
@@ -73,7 +74,7 @@ const text = (description: string) => Type.String({ description });
 const optionalText = (description: string) => Type.Optional(text(description));
 const optionalCount = (description: string) => Type.Optional(Type.Integer({ description }));
 
-const taskSchema = Type.Enum(['backup', 'verify', 'delete', 'retain', 'find'], {
+const taskSchema = Type.Enum(['backup', 'verify', 'delete', 'retain', 'find', 'prove'], {
   type: 'string',
   description: 'What the Job does.',
 });
@@ -152,6 +153,7 @@ const statusSchema = Type.Object(
         { description: 'The last verification.' },
       ),
     ),
+    proof: Type.Optional(backupProofSchema),
     retention: Type.Optional(
       Type.Object(
         {
@@ -187,6 +189,7 @@ const statusSchema = Type.Object(
           name: text('Name of the Job.'),
           task: taskSchema,
           request: text('The value of the annotation radondb.com/verify when it started.'),
+          resources: optionalText('CPU and memory of the Job, for a proof.'),
         },
         { description: 'The current Job.' },
       ),
@@ -240,6 +243,7 @@ export const backupOriginSchema = Type.Object({
     'bytes',
     'failure',
     'verification',
+    'proof',
   ]),
 });
 

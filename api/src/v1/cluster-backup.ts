@@ -115,7 +115,13 @@ export const clusterBackupSchema = Type.Object(
       Type.Boolean({
         default: true,
         description:
-          'Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive.',
+          'Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive. It also makes up a scheduled backup that failed for a temporary reason.',
+      }),
+    ),
+    proveRecovery: Type.Optional(
+      Type.Boolean({
+        description:
+          'After each backup, a Job restores the previous one, replays the archive and compares the result with the new backup. It downloads both backups. Default: false.',
       }),
     ),
     recoveryWindow: Type.Optional(

@@ -21,6 +21,7 @@ export * from './monitoring.ts';
 export * from './mysql-cluster.ts';
 export * from './primary.ts';
 export * from './privileges.ts';
+export * from './recovery-proof.ts';
 export * from './restore.ts';
 export * from './restore-source.ts';
 export * from './restore-status.ts';

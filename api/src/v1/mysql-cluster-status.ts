@@ -8,6 +8,7 @@ import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { maintenanceStatusSchema } from './maintenance.ts';
 import { migrationStatusSchema } from './migration-status.ts';
 import { placementStatusSchema } from './primary.ts';
+import { recoveryProofSchema } from './recovery-proof.ts';
 import { formerSiteSchema, sitesStatusSchema } from './sites-status.ts';
 import { storageStatusSchema } from './storage-status.ts';
 import { listAtomic, listMap } from './structural.ts';
@@ -222,6 +223,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     upgrade: Type.Optional(upgradeStatusSchema),
     restore: Type.Optional(bootstrapStatusSchema),
     migration: Type.Optional(migrationStatusSchema),
+    recoveryProof: Type.Optional(recoveryProofSchema),
     recoverable: Type.Optional(recoverableSchema),
     backupStore: Type.Optional(storeCheckSchema),
     backupRequest: Type.Optional(backupRequestSchema),

@@ -121,7 +121,7 @@ export function gapsAround(content: TimelineContent, backup: BackupManifest): re
  * The transactions between the last archived one of an active term and the start of the next. The
  * archive does not record where a term ended, so this includes an end that was never archived.
  */
-function receivedAsStandby({ spans, marker }: Archive): GtidSet {
+export function receivedAsStandby({ spans, marker }: Archive): GtidSet {
   const writers = [...spans, ...(marker ? [marker] : [])]
     .map(({ writer }) => writer)
     .filter(({ term }) => term > 1)

@@ -15,6 +15,7 @@ import { deleteBackup } from './delete-backup.ts';
 import { findBackup } from './find-backup.ts';
 import type { BackupSource, Job } from './job.ts';
 import { KEPT_NAMES } from './kept-copy.ts';
+import { proveRecovery } from './prove.ts';
 import { retain } from './retain.ts';
 import { recordSnapshot, type SnapshotData } from './snapshot.ts';
 import { takeBackup } from './take-backup.ts';
@@ -55,8 +56,14 @@ export async function runTask(
     names.map((name) => join(place.directory, name)),
     KILL_MS,
   );
-  for (const name of names)
-    if (!kept.includes(name)) await rm(join(place.directory, name), { recursive: true });
+  // A proof that has yielded may still be removing its own files.
+  for (const name of names.filter((it) => task.kind === 'prove' || !kept.includes(it)))
+    await rm(join(place.directory, name), { recursive: true, force: true, maxRetries: 5 });
+  if (task.kind === 'prove') {
+    const { keyDir } = storeMounts(process.env);
+    result.proof = await proveRecovery(job, task.id, { place, keyDir });
+    return;
+  }
   if (task.kind === 'snapshot') {
     const source = await pod.openSource(job.timeline.clusterId, log);
     await requireOwnHistory(job, source);

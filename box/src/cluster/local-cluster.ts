@@ -250,6 +250,7 @@ export class LocalCluster {
       ...(stored?.restore && { restore: stored.restore }),
       ...(stored?.placement && { placement: stored.placement }),
       ...(stored?.autoscale && { autoscale: stored.autoscale }),
+      ...(stored?.recoveryProof && { recoveryProof: stored.recoveryProof }),
       ...(stored?.recoverable && { recoverable: stored.recoverable }),
       ...(stored?.backupStore && { backupStore: stored.backupStore }),
       ...(stored?.backupRequest && { backupRequest: stored.backupRequest }),

@@ -20,6 +20,7 @@ export function progressOf(backup: Backup): string {
   ];
   const step = message.startsWith(phase) ? message : [phase, message].filter(Boolean).join(': ');
   const text = details.length === 0 ? step : `${step}: ${details.join(', ')}`;
+  if (job?.task === 'prove') return `Proving recovery. ${text}`;
   return job?.task === 'verify' ? `Verifying with a test restore. ${text}` : text;
 }
 
@@ -53,7 +54,10 @@ export function backupTable(
     ];
   });
   const notes = backups
-    .filter((backup) => conditionOf(backup, 'Ready')?.status !== 'True')
+    .filter(
+      (backup) =>
+        conditionOf(backup, 'Ready')?.status !== 'True' || backup.status?.job?.task === 'prove',
+    )
     .map((backup) => `${backup.metadata.name}: ${progressOf(backup)}`);
   const lines = [...renderTable(header, rows), ...(notes.length > 0 ? ['', ...notes] : [])];
   return `${lines.map(printable).join('\n')}\n`;

@@ -196,3 +196,51 @@ describe('a backup that the store has lost', () => {
     assert.match(message, /is missing or damaged in the store/);
   });
 });
+
+describe('a scheduled backup that has failed', () => {
+  const NIGHTLY = { 'radondb.com/backup-schedule': 'nightly' };
+
+  async function fail(world, name, reason) {
+    while (world.backup(name).status.failure === undefined) {
+      await world.finish(name, {
+        failure: { reason, message: 'no store' },
+        retention: { deleted: [] },
+      });
+      world.nowMs += 30_000;
+      await world.settle();
+    }
+  }
+
+  async function afterFailure(reason, schedule = {}) {
+    const world = await BackupWorld.start();
+    await world.addSchedule('nightly', { schedule: '0 2 29 2 *', ...schedule });
+    await world.addBackup('a');
+    await complete(world, 'a');
+    await world.addBackup('b', { verify: false }, NIGHTLY);
+    await fail(world, 'b', reason);
+    return world;
+  }
+
+  it('is made up after growing pauses, with the retention of its schedule', async () => {
+    await using world = await afterFailure('StoreUnavailable');
+    const after = async (minutes) => {
+      world.nowMs += (minutes - 2) * 60_000;
+      assert.equal(await automatic(world), undefined);
+      return await automatic(world);
+    };
+    for (const minutes of [10, 30]) await fail(world, await after(minutes), 'StoreUnavailable');
+    const name = await after(90);
+    assert.equal(world.job(name).request.task.keeper, 'schedule-nightly');
+    await world.finish(name);
+    assert.equal(world.job(name), undefined);
+    assert.equal(await after(600), undefined);
+  });
+
+  it('is not made up if the cause is permanent or the schedule is suspended', async () => {
+    for (const args of [['UnsupportedTables'], ['StoreUnavailable', { suspend: true }]]) {
+      await using world = await afterFailure(...args);
+      world.nowMs += HOUR;
+      assert.equal(await automatic(world), undefined);
+    }
+  });
+});

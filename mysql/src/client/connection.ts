@@ -75,8 +75,10 @@ export class ByteConnection {
    */
   static async open(login: ServerLogin, signal?: AbortSignal): Promise<ByteConnection> {
     signal?.throwIfAborted();
-    const { host, port } = login;
-    const socket = connect({ host, port, noDelay: true, ...KEEP_ALIVE });
+    const { host, port, socketPath } = login;
+    const socket = socketPath
+      ? connect(socketPath)
+      : connect({ host, port, noDelay: true, ...KEEP_ALIVE });
     // The driver names no server for an IP address. Node then checks the certificate against this.
     Object.assign(socket, { _host: host });
     const connection = mysql.createConnection({

@@ -3,6 +3,7 @@ export * from './catalog.ts';
 export * from './compare-servers.ts';
 export * from './definitions.ts';
 export * from './exchangeable.ts';
+export * from './fingerprint.ts';
 export * from './row-hash.ts';
 export * from './session.ts';
 export * from './table-scan.ts';

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { codeOf } from '@radondb/runtime';
+import type { ServerLogin } from '../client/login.ts';
 import { Sessions } from '../client/sessions.ts';
 import { logSize, readLogTail } from './log-tail.ts';
 import { type MysqldProcess, type MysqldProgram, spawnMysqld } from './mysqld-process.ts';
@@ -54,6 +55,8 @@ export interface ServerOptions {
 
 export interface PrivateServer {
   readonly sql: Pick<Sessions, 'use'>;
+  /** It works until a session runs FLUSH PRIVILEGES. */
+  readonly login: ServerLogin;
   /** Shuts down cleanly. Without this call, the server is killed when the work ends. */
   stop(): Promise<void>;
 }
@@ -114,7 +117,7 @@ export async function withPrivateServer<T>(
       running.signal('SIGTERM');
       await requireCleanExit(running, place, logStart, signal);
     };
-    return await work({ sql, stop });
+    return await work({ sql, stop, login: { ...target, tls: { mode: 'Disabled' } } });
   } catch (cause) {
     if (signal.aborted || !(await isKilled(child, cause))) throw cause;
     const problem = 'mysqld was killed (SIGKILL), for example because the memory limit was reached';

@@ -18,14 +18,13 @@ import { snapshotSource } from '../cluster/resources/volume-claim.ts';
 import type { KindContext } from '../kind.ts';
 import { isSnapshot, type StoredBackup, taskOf } from '../stored-backups.ts';
 import type { JobRun } from './job-run.ts';
+import { type ProofObservation, proofTurn } from './proof.ts';
 import { BACKUP_EVENT_REASONS, BACKUP_REASONS } from './reasons.ts';
 import type { SourceCluster } from './source-cluster.ts';
 
 export const CLAIM_REFUSED = 'Cannot create the volume of the Job';
 
-interface Seen {
-  readonly backup: StoredBackup;
-  readonly cluster: SourceCluster | null;
+interface Seen extends ProofObservation {
   readonly run: JobRun;
 }
 
@@ -85,17 +84,18 @@ export async function retainedVolumeOf(
 }
 
 export function usesVolume(task: string | null | undefined): boolean {
-  return task === 'backup' || task === 'verify';
+  return task === 'backup' || task === 'verify' || task === 'prove';
 }
 
 /** A volume whose node or zone is lost would keep the next pod from starting too. */
-function isUseful({ backup, cluster, run }: Seen): boolean {
+function isUseful(seen: Seen): boolean {
+  const { backup, cluster, run } = seen;
   if (run.state === 'ended' && run.result.failure?.reason === BACKUP_REASONS.jobNotStarted)
     return false;
   // A Job changes its copy of a snapshot, and the next attempt may have another snapshot.
   const { job, retry } = backup.status ?? {};
   if (isSnapshot(backup) && job === undefined && retry !== undefined) return false;
-  return cluster !== null && usesVolume(taskOf(backup));
+  return cluster !== null && (usesVolume(taskOf(backup)) || proofTurn(seen) === 'due');
 }
 
 export function claimOf(backup: StoredBackup, { object, spec }: SourceCluster): ObjectToWrite {

@@ -1,15 +1,23 @@
 /** The part of a cluster's reconcile that depends on its Backups. */
 import { API_VERSION, type MysqlClusterStatus } from '@radondb/api';
-import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/api/v1';
+import {
+  AUTOMATIC_LABEL,
+  BACKUP_KIND,
+  type Backup,
+  SCHEDULE_LABEL,
+  timeInName,
+} from '@radondb/api/v1';
 import { validateBackupSchedule } from '@radondb/api/validate';
 import { isAlreadyExists, isNotFound, type KubeObject, keyOf, unless } from '@radondb/kube';
 import { BACKUP_SCHEDULES, BACKUPS } from '@radondb/kube/resources';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { stamped } from '../stamped.ts';
 import { backupsOf } from '../stored-backups.ts';
+import { proofStatus } from './proof-status.ts';
 import {
   automaticBackupReason,
   backupRecent,
+  backupToMakeUp,
   currentBackups,
   obsoleteBackups,
 } from './protection.ts';
@@ -30,7 +38,7 @@ export class ClusterBackups {
     this.#deps = deps;
   }
 
-  /** Adds BackupRecent to the status of a cluster that has `spec.backup`. */
+  /** Adds BackupRecent and RecoveryProven to the status of a cluster that has `spec.backup`. */
   withCondition(key: string, status: MysqlClusterStatus): MysqlClusterStatus {
     const { read, backups, now } = this.#deps;
     const cluster = readSourceCluster(read, key);
@@ -38,8 +46,13 @@ export class ClusterBackups {
     const { metadata, status: before } = cluster.object;
     const current = currentBackups(cluster, backupsOf(backups, key));
     const draft = backupRecent(cluster.spec.backup, current, status, now());
-    const condition = stamped(draft, before?.conditions, metadata.generation, now());
-    return { ...status, conditions: [...(status.conditions ?? []), condition] };
+    const { condition, ...proof } = cluster.spec.backup.proveRecovery
+      ? proofStatus(cluster.spec.backup, current, before, now())
+      : { condition: undefined };
+    const added = [draft, ...(condition ? [condition] : [])].map((it) =>
+      stamped(it, before?.conditions, metadata.generation, now()),
+    );
+    return { ...status, ...proof, conditions: [...(status.conditions ?? []), ...added] };
   }
 
   /** Creates the automatic Backup if one is due, and deletes the Backups that are obsolete. */
@@ -69,13 +82,16 @@ export class ClusterBackups {
     const nowMs = deps.now();
     const cluster = { ...stored, object: { ...stored.object, status } };
     const reason = automaticBackupReason(cluster, backups, nowMs);
-    if (reason === null) return;
-    const backup = {
-      name: `${name}-auto-${timeInName(new Date(nowMs - (nowMs % NAME_CHANGES_EVERY_MS)))}`,
-      labels: { [AUTOMATIC_LABEL]: reason },
-      spec: { clusterRef: { name } },
-    };
-    await createBackup(deps, object, backup, signal);
+    const time = timeInName(new Date(nowMs - (nowMs % NAME_CHANGES_EVERY_MS)));
+    const create = (labels: Record<string, string>, spec: Backup['spec']): Promise<void> =>
+      createBackup(deps, object, { name: `${name}-auto-${time}`, labels, spec }, signal);
+    if (reason !== null)
+      return await create({ [AUTOMATIC_LABEL]: reason }, { clusterRef: { name } });
+    const missed = backupToMakeUp(cluster, backups, nowMs);
+    const schedule = missed && scheduleOf(missed.metadata.labels?.[SCHEDULE_LABEL] ?? '');
+    if (missed === undefined || schedule === undefined || schedule.spec.suspend === true) return;
+    // It belongs to the schedule, so that the same retention applies.
+    await create({ [SCHEDULE_LABEL]: schedule.metadata.name }, missed.spec);
   }
 }
 

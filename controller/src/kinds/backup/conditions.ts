@@ -39,7 +39,7 @@ function verdictOf({ metadata, spec }: StoredBackup, status: BackupStatus): Verd
     reason,
     message,
   });
-  if (job !== undefined && job.task !== 'retain') {
+  if (job !== undefined && job.task !== 'retain' && job.task !== 'prove') {
     const [reason, doing] = RUNNING[job.task];
     return waiting(reason, `The Job ${job.name} ${doing}.`);
   }
@@ -48,7 +48,7 @@ function verdictOf({ metadata, spec }: StoredBackup, status: BackupStatus): Verd
     return { state: 'stalled', reason: R.deleteFailed, message };
   }
   if (metadata.deletionTimestamp !== undefined) return waiting(R.deleting, 'Deleting the backup.');
-  if (retry !== undefined)
+  if (retry !== undefined && retry.task !== 'prove')
     return waiting(R.retrying, `${sentence(retry.message)} Retrying at ${retry.at}.`);
   if (failure !== undefined) return { state: 'stalled', ...failure };
   if (id === undefined && status.adopted !== undefined)

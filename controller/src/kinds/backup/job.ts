@@ -102,7 +102,9 @@ export function backupJob(input: JobInput): ObjectToWrite {
 }
 
 function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V1PodSpec {
-  const server = ['backup', 'snapshot', 'verify'].includes(request.task.kind) ? cluster : null;
+  const server = ['backup', 'snapshot', 'verify', 'prove'].includes(request.task.kind)
+    ? cluster
+    : null;
   const parts = [
     storeAccess(request.store),
     ...(server ? [serverVolumes(request, server, claimName ?? claimNameOf(backup))] : []),
@@ -158,6 +160,16 @@ function resourcesOf(cluster: SourceCluster | null, runsServer: boolean) {
   return resourcesAsTexts(Object.keys(limits).length > 0 ? { requests, limits } : { requests });
 }
 
+/** The resources of a Job that runs a server, for people. */
+export function describeResources(cluster: SourceCluster | null): string {
+  const resources = resourcesOf(cluster, true);
+  const described = (['requests', 'limits'] as const).map((kind) => {
+    const amounts = Object.entries(resources[kind] ?? {}).map((it) => it.join('='));
+    return amounts.length === 0 ? `no ${kind}` : `${kind} ${amounts.join(' ')}`;
+  });
+  return described.join(', ');
+}
+
 function atLeast(least: string, quantity: string | number): string | number {
   return (readQuantity(String(quantity)) ?? 0) < (readQuantity(least) ?? 0) ? least : quantity;
 }
@@ -173,9 +185,9 @@ function placement({ object, spec: { pod } }: SourceCluster): Partial<V1PodSpec>
   };
 }
 
-/** Only a backup gets the members' certificates, and only a verification gets the private key. */
+/** Only a backup gets the members' certificates, and only the other tasks get the private key. */
 function serverVolumes({ task }: JobRequest, { object, spec }: SourceCluster, claimName: string) {
-  const isBackup = task.kind !== 'verify';
+  const isBackup = task.kind !== 'verify' && task.kind !== 'prove';
   const { volumes, volumeMounts, env } = mounted({
     data: { persistentVolumeClaim: { claimName } },
     ...(isBackup

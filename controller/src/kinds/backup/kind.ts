@@ -19,6 +19,7 @@ import {
 import type { Kind } from '../kind.ts';
 import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../stored-backups.ts';
 import { fetchProgress } from './job-run.ts';
+import { PROVEN_BACKUPS } from './proof.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { createBackupReconcile } from './reconcile.ts';
 import { keeperOfObject } from './upkeep.ts';
@@ -30,11 +31,12 @@ export const backupKind: Kind = {
   children: [JOBS, PERSISTENT_VOLUME_CLAIMS],
   eventReasons: Object.values(BACKUP_EVENT_REASONS),
   triggers: (caches) => {
-    // The newest stored Backup records a changed spec or policy in the store.
+    // The newest stored Backup records a changed spec or policy in the store. Those before it
+    // may have to start a proof.
     const newestOf = (cluster: string): readonly string[] =>
       backupsOf(caches.of(BACKUPS).store, cluster)
         .filter(({ status }) => status?.id !== undefined && status.snapshot === undefined)
-        .slice(-1)
+        .slice(-PROVEN_BACKUPS)
         .map(({ metadata }) => keyOf(metadata));
     const upkeep = (resource: Resource, clusterOf: (object: KubeObject) => string) =>
       keysFrom({

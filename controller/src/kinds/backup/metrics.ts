@@ -8,6 +8,7 @@ import type { Sources } from '../../sources.ts';
 import { clusterKeys } from '../cluster-kind.ts';
 import { backupsOf, clusterKeyOf, isSnapshot, type StoredBackup } from '../stored-backups.ts';
 import { isFailure } from './outcome.ts';
+import { openFailure, proofDeadlineMs } from './proof-status.ts';
 import { currentBackups, inCurrentTimeline, maxAgeMs, newestUsable } from './protection.ts';
 import { isStandby, readSourceCluster } from './source-cluster.ts';
 
@@ -24,9 +25,25 @@ const METRICS = {
     'radondb_backup_verification_failed',
     '1 if the newest backup with a verification failed it, or it found the archive damaged or could not finish.',
   ],
+  proofFailed: [
+    'radondb_recovery_proof_failed',
+    '1 if the last recovery proof found a difference or damage, or could not finish.',
+  ],
+  proofDeadline: [
+    'radondb_recovery_proof_deadline_timestamp_seconds',
+    'When the next successful recovery proof becomes overdue.',
+  ],
+  provenUntil: [
+    'radondb_recovery_proven_timestamp_seconds',
+    'Time up to which recovery is proven, or 0.',
+  ],
+  restoreTime: [
+    'radondb_recovery_proof_restore_duration_seconds',
+    'How long the restore of the last successful recovery proof took, or 0.',
+  ],
 } as const;
 
-type Values = Readonly<Record<keyof typeof METRICS, number>>;
+type Values = Readonly<Partial<Record<keyof typeof METRICS, number>>>;
 type Caches = Pick<Sources, 'of' | 'read' | 'hasSynced'>;
 
 export function registerBackupMetrics(registry: Registry, caches: Caches): void {
@@ -43,10 +60,10 @@ export function registerBackupMetrics(registry: Registry, caches: Caches): void 
         this.reset();
         if (!caches.hasSynced) return;
         for (const key of caches.of(MYSQL_CLUSTERS).store.keys()) {
-          const values = known(key);
-          if (values === null) continue;
+          const value = known(key)?.[which];
+          if (value === undefined) continue;
           const { namespace = '', name: cluster } = nameOfKey(key);
-          this.set({ namespace, cluster, mysql_cluster: cluster }, values[which]);
+          this.set({ namespace, cluster, mysql_cluster: cluster }, value);
         }
       },
     });
@@ -86,7 +103,14 @@ function valuesOf(caches: Caches, key: string): Values | null {
   const outcomes = methods.map(
     (of) => of.findLast((it) => it?.verification)?.verification?.outcome,
   );
+  const proof = cluster.object.status?.recoveryProof;
   return {
+    ...(proof && {
+      proofFailed: Number(openFailure(current) !== undefined),
+      proofDeadline: proofDeadlineMs(cluster.spec.backup, proof) / 1_000,
+      provenUntil: seconds(proof.until),
+      restoreTime: proof.restoreSeconds ?? 0,
+    }),
     success: seconds(newest?.consistentAt),
     maxAge: maxAgeMs(cluster.spec.backup) / 1_000,
     size: newest?.storedBytes ?? 0,

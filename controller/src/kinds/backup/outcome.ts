@@ -1,6 +1,8 @@
 /** How the result of a Job changes the status of its Backup. Pure. */
-import { JOB_FAILURE_REASONS, type JobResult } from '@radondb/api/backup';
-import type { BackupStatus, BackupTask } from '@radondb/api/v1';
+import type { JobResult } from '@radondb/api/backup';
+import type { BackupStatus, BackupTask, ProofResult } from '@radondb/api/v1';
+import { hasFailed, PROOF_REASONS } from './proof-status.ts';
+import { isPermanent } from './protection.ts';
 import { BACKUP_EVENT_REASONS as E } from './reasons.ts';
 
 const ATTEMPTS = 3;
@@ -78,6 +80,7 @@ function outcomeOfTask(before: BackupStatus, job: Job, result: JobResult, nowMs:
   }
   if (task === 'verify' && result.verification !== undefined)
     return verified(status, { ...result.verification, request });
+  if (task === 'prove' && result.proof !== undefined) return proved(status, job, result.proof, now);
   if (task === 'delete' && (result.failure?.reason ?? 'BackupNotFound') === 'BackupNotFound')
     return { status, events: [], isDeleted: true };
 
@@ -91,6 +94,13 @@ function outcomeOfTask(before: BackupStatus, job: Job, result: JobResult, nowMs:
       events: [warning(E.retrying, `Attempt ${failures} failed: ${failure.message}`)],
     };
   }
+  return givenUp(status, job, failure, now);
+}
+
+function givenUp(status: BackupStatus, job: Job, failure: Failure, now: string): Outcome {
+  const { task, request } = job;
+  if (task === 'prove')
+    return proved(status, job, { outcome: 'Incomplete', message: failure.message }, now);
   if (task === 'backup') {
     const events = [warning(E.backupFailed, failure.message)];
     return { status: { ...status, failure, completedAt: now }, events };
@@ -100,9 +110,8 @@ function outcomeOfTask(before: BackupStatus, job: Job, result: JobResult, nowMs:
 }
 
 /** A deletion and an adoption are retried for ever, because the user can fix the store. */
-function isRetried(task: BackupTask, { reason }: Failure, failures: number): boolean {
-  const isPermanent = (JOB_FAILURE_REASONS as Readonly<Record<string, boolean>>)[reason] === true;
-  return task === 'delete' || task === 'find' || (!isPermanent && failures < ATTEMPTS);
+function isRetried(task: BackupTask, failure: Failure, failures: number): boolean {
+  return task === 'delete' || task === 'find' || (!isPermanent(failure) && failures < ATTEMPTS);
 }
 
 /** A Job reports what retention has done even if its backup fails. */
@@ -138,6 +147,32 @@ function verified(status: BackupStatus, result: Verification): Outcome {
   return {
     status: { ...status, verification: staysFailed ? { ...earlier, request } : result },
     events: [event],
+  };
+}
+
+function proved(status: BackupStatus, job: Job, result: ProofResult, at: string): Outcome {
+  const { request, resources } = job;
+  const { outcome, message: note } = result;
+  const proof = { ...result, ...(resources && { resources }), at, request };
+  const earlier = status.proof;
+  // Only another comparison can clear a difference, which keeps both backups.
+  const stays = earlier?.outcome === 'Different' && !['Proven', 'Different'].includes(outcome);
+  return {
+    status: { ...status, proof: stays ? { ...earlier, request } : proof },
+    events: [
+      { type: hasFailed(proof) ? 'Warning' : 'Normal', reason: PROOF_REASONS[outcome], note },
+    ],
+  };
+}
+
+/** Withdraws the Job of a proof. That is not a failed attempt. */
+export function yielded(before: BackupStatus): Outcome {
+  const { job: _job, progress: _progress, retry: _retry, jobs = 0, ...status } = before;
+  const note = 'Stopped the proof, because another Job goes first or the cluster has changed';
+  // The Job with the last number may be kept for its log, but this one must be deleted.
+  return {
+    status: { ...status, jobs: jobs + 1 },
+    events: [{ type: 'Normal', reason: E.proofYielded, note }],
   };
 }
 

@@ -27,10 +27,11 @@ import {
 import { CLAIM_REFUSED, usesVolume } from './claim.ts';
 import { withConditions } from './conditions.ts';
 import { whyHistoryUnknown } from './history-gate.ts';
-import { type JobInput, jobNameOf } from './job.ts';
+import { describeResources, type JobInput, jobNameOf } from './job.ts';
 import type { JobRun } from './job-run.ts';
 import { readOrigin } from './origin.ts';
-import { type BackupEvent, outcomeOf } from './outcome.ts';
+import { type BackupEvent, outcomeOf, yielded } from './outcome.ts';
+import { proofTurn } from './proof.ts';
 import { inCurrentTimeline } from './protection.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 import { snapshotTask } from './snapshot-plan.ts';
@@ -82,11 +83,15 @@ export function planBackup(seen: BackupObservation): BackupPlan {
     do: 'write-status' as const,
     status: withConditions(backup, withPod(next, seen), waiting, nowMs),
     events: [],
-    isSettled: taskOf({ ...backup, status: next }) === null && next.job === undefined,
+    isSettled: isSettled({ ...seen, backup: { ...backup, status: next } }),
     upkeepAtMs: upkeepDueMs(seen, backup),
   });
   const { job, progress, ...idle } = status;
   if (job === undefined) return write(...start(seen, idle));
+  if (mustYield(seen)) {
+    const { status: next, events } = yielded(status);
+    return { ...write(next), events };
+  }
   if (isDeleted && job.task !== 'delete' && run.state !== 'ended') return write(idle);
   switch (run.state) {
     case 'missing': {
@@ -105,6 +110,17 @@ export function planBackup(seen: BackupObservation): BackupPlan {
       return isGone ? { do: 'set-finalizer', present: false } : { ...write(next), events };
     }
   }
+}
+
+function isSettled(seen: BackupObservation): boolean {
+  const { backup } = seen;
+  return taskOf(backup) === null && backup.status?.job === undefined && proofTurn(seen) === 'none';
+}
+
+/** A proof never delays a backup. */
+function mustYield(seen: BackupObservation): boolean {
+  const isProving = seen.backup.status?.job?.task === 'prove' && seen.run.state !== 'ended';
+  return isProving && proofTurn(seen) !== 'due';
 }
 
 /**
@@ -165,16 +181,12 @@ function start(
   status: BackupStatus,
 ): [BackupStatus, Verdict<string> | null] {
   const { backup, cluster, nowMs } = seen;
-  // A backup that is about to start applies retention itself.
-  const isUpkeepDue =
-    (upkeepDueMs(seen, backup) ?? Infinity) <= nowMs && !seen.backups.some(isUnfinished);
-  const task = taskOf(backup) ?? (isUpkeepDue ? 'retain' : null);
+  const task = taskOf(backup) ?? backgroundTask(seen);
   const { retry } = status;
   if (task === null || (retry?.task === task && Date.parse(retry.at) > nowMs))
     return [status, null];
   const waiting = whyWait(seen, task);
-  // A stored backup stays Ready while its Job applies retention.
-  if (waiting !== null) return [status, task === 'retain' ? null : waiting];
+  if (waiting !== null) return [status, taskOf(backup) === null ? null : waiting];
   const jobs = (status.jobs ?? 0) + 1;
   const request = backup.metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
   const at = new Date(nowMs).toISOString();
@@ -183,7 +195,12 @@ function start(
   const started = {
     ...status,
     jobs,
-    job: { name: jobNameOf(backup, jobs), task, request },
+    job: {
+      name: jobNameOf(backup, jobs),
+      task,
+      request,
+      ...(task === 'prove' && { resources: describeResources(cluster) }),
+    },
     ...((isCopy || task === 'retain') && { retention }),
   };
   const { timeline } = cluster ?? {};
@@ -192,6 +209,15 @@ function start(
   if (isCopy) return [{ ...started, store, timeline, startedAt: at }, null];
   // The cluster may reach the same store with other Secrets by now.
   return [isSamePlace(status, { ...status, store }) ? { ...started, store } : started, null];
+}
+
+/** A stored backup stays Ready during these. */
+function backgroundTask(seen: BackupObservation): BackupTask | null {
+  const { backup, backups, nowMs } = seen;
+  // A backup that is about to start applies retention itself.
+  if ((upkeepDueMs(seen, backup) ?? Infinity) <= nowMs && !backups.some(isUnfinished))
+    return 'retain';
+  return proofTurn(seen) === 'due' ? 'prove' : null;
 }
 
 function copiesData(backup: StoredBackup, task: BackupTask): boolean {
@@ -250,6 +276,7 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
     return cluster && { kind: task, id, ...(isSnapshot(backup) && { isSnapshot: true }) };
   const settings = cluster?.spec.backup;
   if (settings === undefined) return null;
+  if (task === 'prove') return { kind: task, id };
   if (task === 'retain') return { kind: task, ...upkeepOf(seen) };
   if (isSnapshot(backup)) return snapshotTask(backup);
   const bandwidth = readQuantity(settings.job?.maxBandwidth ?? '');

@@ -1,5 +1,6 @@
 /** The condition BackupRecent, automatic backups, and the cleanup of obsolete Backups. Pure. */
 import { isNewerSeries, type MysqlClusterStatus, parseDurationMs, seriesOf } from '@radondb/api';
+import { JOB_FAILURE_REASONS } from '@radondb/api/backup';
 import { isLostFromStore } from '@radondb/api/status';
 import {
   AUTOMATIC_LABEL,
@@ -92,13 +93,10 @@ export function automaticBackupReason(
   backups: readonly StoredBackup[],
   nowMs: number,
 ): string | null {
-  const { spec, object } = cluster;
-  if (spec.backup === undefined || spec.backup.automatic === false || spec.paused) return null;
-  const isRunning = backups.some((it) => isUnfinished(it) && !isSnapshot(it));
-  const isAdopting = backups.some((it) => taskOf(it) === 'find' && !it.status?.retry);
-  if (isRunning || isAdopting || whyNotAvailable(cluster, nowMs) !== null) return null;
+  const { object } = cluster;
+  if (!mayBackUp(cluster, backups, nowMs)) return null;
   const current = currentBackups(cluster, backups);
-  const failed = current.slice(current.findLastIndex((it) => it.status?.id !== undefined) + 1);
+  const failed = sinceLastStored(current);
   const failedAtMs = Date.parse(failed.at(-1)?.status?.completedAt ?? '');
   if (nowMs - failedAtMs < DELAY_MS * failed.length) return null;
   const stored = current.filter(({ status }) => status?.id !== undefined);
@@ -115,6 +113,43 @@ export function automaticBackupReason(
   const availableMs = Date.parse(conditionOf(object.status, 'Available')?.lastTransitionTime ?? '');
   const isReady = conditionOf(object.status, 'Ready')?.status === 'True';
   return isReady || nowMs - availableMs > DELAY_MS ? reason : null;
+}
+
+/** The scheduled Backup that the operator should take again now. */
+export function backupToMakeUp(
+  cluster: SourceCluster,
+  backups: readonly StoredBackup[],
+  nowMs: number,
+): StoredBackup | undefined {
+  const failed = sinceLastStored(currentBackups(cluster, backups));
+  const missed = failed.findLast(({ metadata }) => metadata.labels?.[SCHEDULE_LABEL]);
+  const { failure, adopted } = missed?.status ?? {};
+  if (failure === undefined || isPermanent(failure) || adopted !== undefined) return undefined;
+  // Each attempt may clone a member.
+  const waitMs = DELAY_MS * 3 ** (Math.min(failed.length, FAILED_BACKUPS_KEPT) - 1);
+  const isDue = nowMs - Date.parse(failed.at(-1)?.status?.completedAt ?? '') >= waitMs;
+  return isDue && mayBackUp(cluster, backups, nowMs) ? missed : undefined;
+}
+
+/** Whether the user must change something before another attempt can succeed. */
+export function isPermanent({ reason }: { readonly reason: string }): boolean {
+  return (JOB_FAILURE_REASONS as Readonly<Record<string, boolean>>)[reason] === true;
+}
+
+function mayBackUp(
+  cluster: SourceCluster,
+  backups: readonly StoredBackup[],
+  nowMs: number,
+): boolean {
+  const { spec } = cluster;
+  if (spec.backup === undefined || spec.backup.automatic === false || spec.paused) return false;
+  const isRunning = backups.some((it) => isUnfinished(it) && !isSnapshot(it));
+  const isAdopting = backups.some((it) => taskOf(it) === 'find' && !it.status?.retry);
+  return !isRunning && !isAdopting && whyNotAvailable(cluster, nowMs) === null;
+}
+
+function sinceLastStored(current: readonly StoredBackup[]): readonly StoredBackup[] {
+  return current.slice(current.findLastIndex((it) => it.status?.id !== undefined) + 1);
 }
 
 function hasFailed({ status }: StoredBackup): boolean {

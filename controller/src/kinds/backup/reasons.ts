@@ -1,3 +1,4 @@
+import { RECOVERY_PROVEN } from '@radondb/api/status';
 import { NOT_ADOPTED } from '@radondb/api/v1';
 
 /** Conditions, reasons and events of backups. A failed Backup has one of `JOB_FAILURE_REASONS`. */
@@ -6,6 +7,7 @@ export const BACKUP_CONDITIONS = Object.freeze({
   verified: 'Verified',
   /** Of a MysqlCluster. */
   backupRecent: 'BackupRecent',
+  recoveryProven: RECOVERY_PROVEN,
 });
 
 export const BACKUP_REASONS = Object.freeze({
@@ -25,6 +27,12 @@ export const BACKUP_REASONS = Object.freeze({
   notVerified: 'NotVerified',
   verificationFailed: 'VerificationFailed',
   archiveDamaged: 'ArchiveDamaged',
+  proven: 'Proven',
+  notProven: 'NotProven',
+  dataDiffers: 'DataDiffers',
+  proofFailed: 'ProofFailed',
+  proofIncomplete: 'ProofIncomplete',
+  proofOverdue: 'ProofOverdue',
   deleteFailed: 'DeleteFailed',
   jobNotStarted: 'JobNotStarted',
   scheduled: 'Scheduled',
@@ -43,6 +51,12 @@ export const BACKUP_EVENT_REASONS = Object.freeze({
   verificationFailed: BACKUP_REASONS.verificationFailed,
   backupFailed: BACKUP_REASONS.backupFailed,
   retrying: BACKUP_REASONS.retrying,
+  proven: BACKUP_REASONS.proven,
+  notProven: BACKUP_REASONS.notProven,
+  dataDiffers: BACKUP_REASONS.dataDiffers,
+  proofFailed: BACKUP_REASONS.proofFailed,
+  proofIncomplete: BACKUP_REASONS.proofIncomplete,
+  proofYielded: 'ProofYielded',
   retentionFailed: 'RetentionFailed',
   volumeLeftBehind: 'VolumeLeftBehind',
 });

@@ -26,6 +26,7 @@ import { backupJob, jobNameOf } from './job.ts';
 import { type fetchProgress, type JobRun, jobRunOf } from './job-run.ts';
 import { isFailure } from './outcome.ts';
 import { type BackupObservation, planBackup } from './plan.ts';
+import { hasFailed } from './proof-status.ts';
 import { maintainSharedClaim } from './shared-claim.ts';
 import { deleteAbandonedSnapshot, withSnapshot } from './snapshot.ts';
 import { readSourceCluster } from './source-cluster.ts';
@@ -168,10 +169,10 @@ async function deleteEndedJobs(
   backup: StoredBackup,
   signal: AbortSignal,
 ): Promise<void> {
-  const { jobs = 0, job, retry, failure, verification } = backup.status ?? {};
+  const { jobs = 0, job, retry, failure, verification, proof } = backup.status ?? {};
   const problem = retry ?? failure ?? (isFailure(verification?.outcome) ? verification : undefined);
-  const keepsLast = job !== undefined || problem !== undefined;
-  for (const number of keepsLast ? [jobs - 1] : [jobs - 1, jobs]) {
+  const keepsLast = job !== undefined || problem !== undefined || hasFailed(proof);
+  for (const number of [jobs - 2, jobs - 1, ...(keepsLast ? [] : [jobs])]) {
     const ended = ownJob(deps, backup, jobNameOf(backup, number));
     if (ended === undefined || ended.metadata.deletionTimestamp !== undefined) continue;
     // Without a propagation policy, Kubernetes would leave the pods of a Job behind.

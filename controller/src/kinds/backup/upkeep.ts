@@ -10,6 +10,7 @@ import { AUTOMATIC_LABEL, DEFAULT_KEEP, SCHEDULE_LABEL } from '@radondb/api/v1';
 import { validateBackupSchedule } from '@radondb/api/validate';
 import type { KubeObject } from '@radondb/kube';
 import { isSnapshot, type StoredBackup } from '../stored-backups.ts';
+import { disputedIds } from './proof.ts';
 import { currentBackups } from './protection.ts';
 import { isStandby, type SourceCluster } from './source-cluster.ts';
 
@@ -56,7 +57,8 @@ export function upkeepDigest(seen: UpkeepObservation): string {
   const settings = { ...spec, readers: undefined };
   // Removing the label of a scheduled Backup pins it, which the store must record.
   const pinned = seen.backups.filter((it) => keeperOfObject(it) === KEEPERS.pinned);
-  const content = [settings, policy?.schedules, pinned.map(({ metadata }) => metadata.name)];
+  const kept = [...pinned.map(({ metadata }) => metadata.name), ...disputedIds(seen.backups)];
+  const content = [settings, policy?.schedules, kept];
   return createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 16);
 }
 
@@ -100,8 +102,11 @@ function policyOf({ cluster, backups, schedules }: UpkeepObservation): Retention
   const stored = backups.filter((it) => it.status?.id !== undefined && !isSnapshot(it));
   const isPinned = (it: StoredBackup): boolean => keeperOfObject(it) === KEEPERS.pinned;
   const expiring = stored.filter((it) => !isPinned(it)).slice(0, MOST_EXPIRING_IDS);
-  const keepers: Record<string, string[]> = {};
+  const disputed = disputedIds(backups);
+  const keepers: Record<string, string[]> =
+    disputed.size > 0 ? { [KEEPERS.pinned]: [...disputed] } : {};
   for (const backup of [...stored.filter(isPinned), ...expiring]) {
+    if (disputed.has(backup.status?.id ?? '')) continue;
     const ids = keepers[keeperOfObject(backup)] ?? [];
     keepers[keeperOfObject(backup)] = ids;
     ids.push(backup.status?.id ?? '');

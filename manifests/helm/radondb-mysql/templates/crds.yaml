@@ -2492,7 +2492,10 @@ spec:
                     automatic:
                       type: boolean
                       default: true
-                      description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive."
+                      description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive. It also makes up a scheduled backup that failed for a temporary reason."
+                    proveRecovery:
+                      type: boolean
+                      description: "After each backup, a Job restores the previous one, replays the archive and compares the result with the new backup. It downloads both backups. Default: false."
                     recoveryWindow:
                       type: string
                       maxLength: 32
@@ -5674,6 +5677,25 @@ spec:
                         gtids:
                           type: string
                           description: The source's final GTID set.
+                recoveryProof:
+                  type: object
+                  description: The latest successful proof, with spec.backup.proveRecovery.
+                  properties:
+                    from:
+                      type: string
+                      description: Start of the latest period that consecutive proofs cover (RFC 3339).
+                    until:
+                      type: string
+                      description: Recovery is proven up to this time (RFC 3339).
+                    restoreSeconds:
+                      type: integer
+                      description: How long it took to download the earlier backup and to replay the archive.
+                    resources:
+                      type: string
+                      description: CPU and memory of the Job, on which restoreSeconds depends.
+                    awaitedSince:
+                      type: string
+                      description: Set instead of the other fields while no Backup has a proof.
                 recoverable:
                   type: array
                   x-kubernetes-list-type: atomic
@@ -7518,6 +7540,45 @@ spec:
                     request:
                       type: string
                       description: The value of the annotation radondb.com/verify that it answers.
+                proof:
+                  type: object
+                  required:
+                    - outcome
+                    - message
+                    - at
+                    - request
+                  description: Whether the previous backup and the archive lead to the data of this backup. See spec.backup.proveRecovery of the cluster.
+                  properties:
+                    outcome:
+                      enum:
+                        - Proven
+                        - Different
+                        - Failed
+                        - Skipped
+                        - Incomplete
+                      type: string
+                      description: "Different: the restored data differs from this backup. Failed: a backup or the archive cannot be restored. Skipped: no comparison is possible, as for the first backup. Incomplete: the Job could not finish."
+                    message:
+                      type: string
+                      description: Details.
+                    base:
+                      type: string
+                      description: ID of the earlier backup.
+                    from:
+                      type: string
+                      description: consistentAt of the earlier backup.
+                    restoreSeconds:
+                      type: integer
+                      description: How long it took to download the earlier backup and to replay the archive.
+                    resources:
+                      type: string
+                      description: CPU and memory of the Job, on which restoreSeconds depends.
+                    at:
+                      type: string
+                      description: When the proof ended.
+                    request:
+                      type: string
+                      description: The value of the annotation radondb.com/verify that it answers.
                 retention:
                   type: object
                   required:
@@ -7578,11 +7639,15 @@ spec:
                         - delete
                         - retain
                         - find
+                        - prove
                       type: string
                       description: What the Job does.
                     request:
                       type: string
                       description: The value of the annotation radondb.com/verify when it started.
+                    resources:
+                      type: string
+                      description: CPU and memory of the Job, for a proof.
                 jobs:
                   type: integer
                   description: Number of Jobs so far.
@@ -7602,6 +7667,7 @@ spec:
                         - delete
                         - retain
                         - find
+                        - prove
                       type: string
                       description: What the Job does.
                     failures:

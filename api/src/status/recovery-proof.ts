@@ -1,0 +1,11 @@
+import type { RecoveryProof } from '../v1/recovery-proof.ts';
+
+export const RECOVERY_PROVEN = 'RecoveryProven';
+
+/** For people; null until a proof has succeeded. */
+export function describeProof(proof: RecoveryProof): string | null {
+  const { from, until, restoreSeconds: seconds = 0, resources } = proof;
+  if (until === undefined) return null;
+  const time = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`;
+  return `${from} to ${until}; the last restore took ${time} (${resources})`;
+}

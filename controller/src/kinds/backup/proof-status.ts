@@ -1,0 +1,105 @@
+/** The condition RecoveryProven and `status.recoveryProof` follow from the Backups. Pure. */
+import type { MysqlClusterStatus } from '@radondb/api';
+import { describeProof, RECOVERY_PROVEN } from '@radondb/api/status';
+import type { BackupProof, ClusterBackupSpec, RecoveryProof } from '@radondb/api/v1';
+import type { StoredBackup } from '../stored-backups.ts';
+import { type ConditionDraft, sentence } from './conditions.ts';
+import { maxAgeMs } from './protection.ts';
+import { BACKUP_REASONS as R } from './reasons.ts';
+import { conditionOf } from './source-cluster.ts';
+
+export const PROOF_REASONS: Readonly<Record<BackupProof['outcome'], string>> = {
+  Proven: R.proven,
+  Different: R.dataDiffers,
+  Failed: R.proofFailed,
+  Incomplete: R.proofIncomplete,
+  Skipped: R.notProven,
+};
+
+/** @param current see `currentBackups` */
+export function proofStatus(
+  settings: ClusterBackupSpec,
+  current: readonly StoredBackup[],
+  before: MysqlClusterStatus | undefined,
+  nowMs: number,
+): { readonly condition: ConditionDraft; readonly recoveryProof: RecoveryProof } {
+  const { awaitedSince, until } = before?.recoveryProof ?? {};
+  // A proof stays overdue when the last proven Backup expires.
+  const wasOverdue = conditionOf(before, RECOVERY_PROVEN)?.reason === R.proofOverdue;
+  const recoveryProof = latestProof(current) ?? {
+    awaitedSince: awaitedSince ?? (wasOverdue ? until : undefined) ?? new Date(nowMs).toISOString(),
+  };
+  const verdict = verdictOf(settings, current, recoveryProof, nowMs);
+  return { condition: { type: RECOVERY_PROVEN, ...verdict }, recoveryProof };
+}
+
+/** The next backup may take `maxAge`, and its proof has until the one after it. */
+export function proofDeadlineMs(settings: ClusterBackupSpec, proof: RecoveryProof): number {
+  return Date.parse(proof.until ?? proof.awaitedSince ?? '') + 2 * maxAgeMs(settings);
+}
+
+export function hasFailed(proof: BackupProof | undefined): boolean {
+  return proof !== undefined && proof.outcome !== 'Proven' && proof.outcome !== 'Skipped';
+}
+
+/** The last failure, until the proof of a newer Backup has succeeded after it. */
+export function openFailure(current: readonly StoredBackup[]): StoredBackup | undefined {
+  return current.findLast(({ status: { proof } = {} }, index) => {
+    const supersedes = ({ status }: StoredBackup): boolean =>
+      status?.proof?.outcome === 'Proven' && status.proof.at >= (proof?.at ?? '');
+    return hasFailed(proof) && !current.slice(index + 1).some(supersedes);
+  });
+}
+
+function latestProof(current: readonly StoredBackup[]): RecoveryProof | undefined {
+  const proven = current.flatMap(({ status }) =>
+    status?.proof?.outcome === 'Proven' ? [{ ...status, ...status.proof }] : [],
+  );
+  const last = proven.at(-1);
+  if (last === undefined) return undefined;
+  const first = proven.reduceRight((later, it) => (it.id === later.base ? it : later));
+  // Retention may have deleted the backup from which the oldest proof started.
+  const isBaseKept = first === last || current.some(({ status }) => status?.id === first.base);
+  const from = (isBaseKept ? first.from : first.consistentAt) ?? '';
+  const { consistentAt: until = '', restoreSeconds = 0, resources = '' } = last;
+  return { from, until, restoreSeconds, resources };
+}
+
+function verdictOf(
+  settings: ClusterBackupSpec,
+  current: readonly StoredBackup[],
+  proof: RecoveryProof,
+  nowMs: number,
+): Omit<ConditionDraft, 'type'> {
+  const failed = openFailure(current);
+  if (failed?.status?.proof !== undefined) {
+    const { outcome, message: cause } = failed.status.proof;
+    const { name, namespace } = failed.metadata;
+    const advice =
+      outcome === 'Different'
+        ? `Both backups are kept. To compare the members, run "kubectl radondb verify ${failed.spec.clusterRef.name} -n ${namespace}".`
+        : `To repeat it, run "kubectl radondb backup verify ${name} -n ${namespace}".`;
+    const message = `The proof of the Backup ${name} has failed. ${sentence(cause)} ${advice}`;
+    return { status: 'False', reason: PROOF_REASONS[outcome], message };
+  }
+  const obstacle = obstacleOf(settings, current);
+  if (nowMs > proofDeadlineMs(settings, proof)) {
+    const advice = 'Check that backups are taken, and that a proof fits between two of them.';
+    const message = `Nothing has been proven since ${proof.until ?? proof.awaitedSince}, which is more than twice spec.backup.maxAge. ${obstacle ?? advice}`;
+    return { status: 'False', reason: R.proofOverdue, message };
+  }
+  const period = describeProof(proof);
+  if (period === null || obstacle !== null)
+    return { status: 'Unknown', reason: R.notProven, message: obstacle ?? 'No proof has ended.' };
+  const earlier = current.findLast(({ status }) => hasFailed(status?.proof))?.metadata.name;
+  const note = earlier === undefined ? '' : ` The earlier proof of the Backup ${earlier} failed.`;
+  return { status: 'True', reason: R.proven, message: `Recovery is proven from ${period}.${note}` };
+}
+
+function obstacleOf(settings: ClusterBackupSpec, current: readonly StoredBackup[]): string | null {
+  if (settings.archive?.enabled === false)
+    return 'A proof needs the archive, but spec.backup.archive.enabled is false.';
+  const last = current.findLast(({ status }) => status?.proof !== undefined);
+  if (last?.status?.proof?.outcome !== 'Skipped') return null;
+  return `The proof of the Backup ${last.metadata.name} was skipped. ${sentence(last.status.proof.message)}`;
+}

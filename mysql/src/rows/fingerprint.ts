@@ -1,0 +1,114 @@
+/** Digests of everything in a server that nobody writes to, for a comparison with a later one. */
+import { hash } from 'node:crypto';
+import type { TableProgress } from '@radondb/api/agent-protocol';
+import { hasReservedPrefix } from '@radondb/api/v1';
+import { messageOf, nameList } from '@radondb/runtime';
+import type { ByteConnection } from '../client/connection.ts';
+import { printable } from '../sql/names.ts';
+import { displayName, readTables } from './catalog.ts';
+import { partKey, partOf, readDefinitions } from './definitions.ts';
+import { RowHash } from './row-hash.ts';
+import type { TableScan } from './table-scan.ts';
+import { TableWalk } from './table-walk.ts';
+
+/** A digest for each `partKey`. */
+export type Fingerprint = ReadonlyMap<string, string>;
+
+const RANGE_BYTES = 8 * 1024 ** 2;
+const GRANT_TABLES = [
+  'user',
+  'global_grants',
+  'db',
+  'tables_priv',
+  'columns_priv',
+  'procs_priv',
+  'proxies_priv',
+  'default_roles',
+  'role_edges',
+];
+/** Each server fills these in by itself. */
+const LOCAL_COLUMNS = ['timestamp', 'grantor', 'password_last_changed'];
+
+/**
+ * The definitions of all user schemas, and the rows of their InnoDB tables.
+ * @param readers from `openReader`, one for each thread
+ * @param atMs decides which events are about to expire, so it must be the same for both servers
+ */
+export async function fingerprintData(
+  readers: readonly [ByteConnection, ...ByteConnection[]],
+  atMs: number,
+  onProgress: (progress: TableProgress) => void,
+): Promise<{ fingerprint: Fingerprint; tables: number; rows: number }> {
+  const [first] = readers;
+  await first.run(`SET timestamp = ${Math.floor(atMs / 1_000)}`);
+  const scope = { isSameSeries: true, includes: () => true };
+  const fingerprint = await readDefinitions(first, scope, 'target');
+  const tables = (await readTables(first)).filter(({ engine }) => engine === 'InnoDB');
+  // A sum does not depend on where the ranges end.
+  const sums = new Map<TableScan, bigint>();
+  const addRange = async (reader: ByteConnection, scan: TableScan): Promise<void> => {
+    const range = await scan.nextRange(reader, RANGE_BYTES);
+    if (range === null) return;
+    const rowHash = new RowHash(scan.table, { hasMysql57: false, ignoresJsonTypes: true });
+    const [[count = '', sum = ''] = []] = await reader.rows(rowHash.total(range));
+    scan.rows += Number(count);
+    sums.set(scan, (sums.get(scan) ?? 0n) + BigInt(sum));
+  };
+  const visitors = readers.map((reader) => ({
+    visit: (scan: TableScan) =>
+      addRange(reader, scan).catch((cause: unknown) => {
+        throw new Error(`Cannot read ${displayName(scan.table)}: ${messageOf(cause)}`, { cause });
+      }),
+  }));
+  const walk = new TableWalk(tables);
+  await walk.run(visitors, onProgress);
+  for (const [{ table, rows }, sum] of sums)
+    fingerprint.set(partKey({ ...table, kind: 'table', part: 'rows' }), `${rows} ${sum}`);
+  return { fingerprint, tables: tables.length, rows: walk.progress().rows };
+}
+
+/** Without the accounts that each member maintains outside the binlog. */
+export async function fingerprintAccounts(reader: ByteConnection): Promise<Fingerprint> {
+  const lines = new Map<string, string[]>();
+  for (const table of GRANT_TABLES) {
+    for (const record of await reader.records(`SELECT * FROM mysql.${table}`)) {
+      const cells = Object.entries(record)
+        .map(([column, value]) => [column.toLowerCase().replace(/^to_/, ''), value ?? ''] as const)
+        .filter(([column]) => !LOCAL_COLUMNS.includes(column));
+      const { user = '', host, user_attributes: attributes, ...rest } = Object.fromEntries(cells);
+      if (hasReservedPrefix(user) || (user === 'root' && host === 'localhost')) continue;
+      const account = { kind: 'account', schema: '', name: `'${user}'@'${host}'` };
+      const key = partKey({ ...account, part: `mysql.${table}` });
+      const own = lines.get(key) ?? [];
+      own.push(JSON.stringify([rest, accessAttributes(attributes || '{}')]));
+      lines.set(partKey({ ...account, part: '' }), []).set(key, own);
+    }
+  }
+  return new Map([...lines].map(([key, own]) => [key, hash('sha256', own.toSorted().join())]));
+}
+
+/** The second password and the partial revokes, which MySQL stores in no particular order. */
+function accessAttributes(json: string): readonly unknown[] {
+  const parsed: { additional_password?: string; Restrictions?: unknown[] } = JSON.parse(json);
+  const revokes = (parsed.Restrictions ?? []).map((it) => JSON.stringify(it));
+  return [parsed.additional_password, ...revokes.toSorted()];
+}
+
+/** One phrase for each object that differs, such as `table shop.item (rows)`. Pure. */
+export function fingerprintDifferences(
+  actual: Fingerprint,
+  expected: Fingerprint,
+): readonly string[] {
+  const partsByObject = new Map<string, string[]>();
+  for (const key of new Set([...expected.keys(), ...actual.keys()])) {
+    if (actual.get(key) === expected.get(key)) continue;
+    const object = partKey({ ...partOf(key), part: '' });
+    partsByObject.set(object, [...(partsByObject.get(object) ?? []), partOf(key).part]);
+  }
+  return [...partsByObject].map(([key, parts]) => {
+    const { kind, schema, name } = partOf(key);
+    const presence = actual.has(key) ? 'extra' : 'missing';
+    const detail = parts.includes('') ? presence : nameList(parts);
+    return printable(`${kind} ${[schema, name].filter(Boolean).join('.')} (${detail})`);
+  });
+}
