@@ -43,6 +43,7 @@ export const REFERENCES: Readonly<Record<string, KindReferences>> = {
   MysqlCluster: {
     names: {
       ...below('backup.store', STORE),
+      ...below('backup.copy.store', STORE),
       'backup.encryption.identitySecret': 'Secret',
       ...below('bootstrap.restore.from', RESTORE_SOURCE),
       'bootstrap.migrate.credentialsSecret': 'Secret',
@@ -68,6 +69,7 @@ export const REFERENCES: Readonly<Record<string, KindReferences>> = {
       'backup.store.azure.account',
       'backup.store.azure.endpoint',
       'backup.store.gcs.endpoint',
+      'backup.copy.store',
       'backup.encryption.recipients',
       'bootstrap.restore.from',
       'bootstrap.migrate',

@@ -12,6 +12,7 @@ import { compileSchemas } from './compile-schemas.ts';
 import { readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
+import { registerCopyMetrics } from './kinds/second-store/metrics.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
 import { registerConditionMetrics } from './kinds/cluster/metrics.ts';
 import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
@@ -69,6 +70,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
   });
   for (const reflector of sources.reflectors) metrics.watchReflector(reflector);
   registerBackupMetrics(registry, sources);
+  registerCopyMetrics(registry, sources);
   registerConditionMetrics(registry, sources);
   registerVerifyMetrics(registry, sources);
   const health = await startHealthServer({

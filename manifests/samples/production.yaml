@@ -75,6 +75,10 @@ spec:
     # encryption:
     #   recipients: [YOUR_PUBLIC_KEY]
     #   identitySecret: shop-backup-key
+    # A copy in another account survives the loss of the bucket (docs/guides/second-store.md).
+    # copy:
+    #   store:
+    #     s3: { bucket: example-mysql-copy, region: eu-west-1, credentialsSecret: shop-s3-copy }
   # With this field, applying the file after a disaster restores the data from the store. A new
   # cluster then does not start while the store is unreachable (docs/guides/restore.md).
   # bootstrap:

@@ -11,6 +11,17 @@ RadonDBBackupTooOld:
       radondb_backup_last_success_timestamp_seconds{demo}: 0+60x80
       radondb_backup_max_age_seconds{demo}: 600
     fires: []
+RadonDBBackupNotCopied:
+  - when: the copy has been failing for 15 minutes
+    at: 16m
+    series:
+      radondb_backup_copied{demo}: 0
+    fires: ["{demo}"]
+  - when: one Job failed
+    at: 16m
+    series:
+      radondb_backup_copied{demo}: 0 0 0 1+0x15
+    fires: []
 RadonDBBackupFailed:
   - when: the last backup failed
     at: 6m

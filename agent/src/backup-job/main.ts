@@ -1,6 +1,7 @@
 /** Runs the backup Job in a pod that has a member's environment and certificates. */
 import { join } from 'node:path';
 import { JOB_VARIABLES } from '@radondb/api/backup';
+import { runCopyTask } from '@radondb/backup/copy';
 import { runJob } from '@radondb/backup/job';
 import type { WorkerContext } from '@radondb/runtime/worker';
 import { podEnvironment } from '../config/pod-settings.ts';
@@ -14,6 +15,7 @@ export function main(_input: never, { signal }: WorkerContext): Promise<number> 
   const pod = () => podEnvironment({ ...env, RADONDB_MEMBER: 'backup' });
   const clusterFile = env[JOB_VARIABLES.clusterConfig] ?? '';
   return runJob(signal, {
+    copy: runCopyTask,
     workplace() {
       const { directory, mysqld, mysqldArgs } = pod();
       return {

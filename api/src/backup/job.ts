@@ -10,6 +10,7 @@
  *   that is empty, or has what an earlier Job of the same Backup has left.
  * - For `backup`: `RADONDB_CLUSTER_CONFIG` (the path of cluster.json) and `RADONDB_TLS_DIR`,
  *   mounted as for a member. The Job must be able to reach the members' `mysql` and `api` ports.
+ * - For `copy`: the variables of `storeVariables('source')`, for the first store.
  *
  * While it runs, `GET /progress` on `JOB_PROGRESS_PORT` returns a `JobProgress`.
  */
@@ -18,6 +19,7 @@ import { count, flag, text } from '../agent-protocol/parts.ts';
 import { refusing } from '../agent-protocol/protocol-error.ts';
 import { MEMBER_PORTS } from '../cluster-config.ts';
 import { makeParser } from '../schema/checker.ts';
+import { copyStateSchema } from '../v1/backup-copy.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import { proofResultSchema } from '../v1/recovery-proof.ts';
 import { backupIdSchema, ownerSchema, timelineSchema } from './manifest.ts';
@@ -37,6 +39,9 @@ export const JOB_PROGRESS_PORT = MEMBER_PORTS.metrics;
 export const JOB_PROGRESS_PATH = '/progress';
 /** After `failed` another attempt may succeed. After `permanent` the user must change something. */
 export const JOB_EXIT_CODES = Object.freeze({ failed: 1, permanent: 78 });
+
+/** Small segments wait ten minutes for their merge, so the copy is less than 15 minutes behind. */
+export const COPY_EVERY_MS = 3 * 60_000;
 
 const upkeepSchema = Type.Object({
   /** Without it, nothing is deleted. */
@@ -88,6 +93,19 @@ const taskSchema = Type.Union([
     /** No cluster writes to the timeline, so its archive is deleted with its last backup. */
     timelineEnded: Type.Optional(flag),
   }),
+  /** The store of the request is the second one. */
+  Type.Object({
+    kind: Type.Literal('copy'),
+    source: Type.Unsafe<StoreSettings>(Type.Object({})),
+    windowMs: Type.Number({ minimum: 0 }),
+    /** No segment waits for its merge. */
+    isComplete: flag,
+    spec: upkeepSchema.properties.spec,
+    replaces: upkeepSchema.properties.replaces,
+    recipients: upkeepSchema.properties.recipients,
+  }),
+  /** Whether the second store has anything of the cluster. `path` must exist in its volume. */
+  Type.Object({ kind: Type.Literal('inspect-copy'), path: Type.Optional(text) }),
 ]);
 
 const requestSchema = Type.Object({
@@ -107,6 +125,8 @@ const progressSchema = Type.Object({
   secondsLeft: Type.Optional(count),
   /** Such as the donor, or why the Job is waiting. */
   message: Type.Optional(text),
+  /** A copy that takes long reports how far the archive is. */
+  copy: Type.Optional(copyStateSchema),
 });
 
 const failureSchema = Type.Object({ reason: text, message: text });
@@ -114,6 +134,17 @@ const failureSchema = Type.Object({ reason: text, message: text });
 const resultSchema = Type.Object({
   /** Present exactly if the exit code is not 0. `reason` is one of `JOB_FAILURE_REASONS`. */
   failure: Type.Optional(failureSchema),
+  copy: Type.Optional(
+    Type.Object({
+      state: Type.Optional(copyStateSchema),
+      moved: Type.Optional(Type.Object({ backups: count, segments: count, bytes: count })),
+      /** Why the second store is not current, although both stores work. */
+      problem: Type.Optional(failureSchema),
+      warning: Type.Optional(text),
+      /** The answer of `inspect-copy`. */
+      isEmpty: Type.Optional(flag),
+    }),
+  ),
   /** The published backup. It stays valid even if a later step failed. */
   backup: Type.Optional(
     Type.Object({
@@ -180,6 +211,7 @@ export const JOB_FAILURE_REASONS = Object.freeze({
 export type JobFailureReason = keyof typeof JOB_FAILURE_REASONS;
 export type Upkeep = Static<typeof upkeepSchema>;
 export type JobTask = Static<typeof taskSchema>;
+export type CopyTask = Extract<JobTask, { kind: 'copy' | 'inspect-copy' }>;
 export type JobRequest = Static<typeof requestSchema>;
 export type JobProgress = Static<typeof progressSchema>;
 export type JobResult = Static<typeof resultSchema>;

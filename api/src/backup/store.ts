@@ -70,7 +70,7 @@ export const CREDENTIAL_FILES = Object.freeze({
 });
 export const CA_FILE = 'ca.crt';
 
-/** `own` is the cluster's store. `source` is another store that a member restores from. */
+/** `own` is the cluster's store. `source` is one that a member restores from, or a Job copies from. */
 export type StoreRole = 'own' | 'source';
 
 /** The environment variables that give the mounts of a store. */

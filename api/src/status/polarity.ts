@@ -8,6 +8,7 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'ConfigApplied',
   'Initialized',
   'CertificatesReady',
+  'BackupCopied',
   'Archiving',
   'BackupRecent',
   'SiteLinked',

@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox';
+import { backupCopySchema } from './backup-copy.ts';
 import { backupStoreSchema, referenceSchema } from './backup-store.ts';
 import { storageSizeOptions } from './quantity.ts';
 import { resourcesSchema } from './resources.ts';
@@ -108,6 +109,7 @@ export const clusterBackupSchema = Type.Object(
         'Annotations for the ServiceAccount of the members and backup Jobs, such as eks.amazonaws.com/role-arn for workload identity.',
       ),
     ),
+    copy: Type.Optional(backupCopySchema),
     archive: Type.Optional(archiveSchema),
     encryption: Type.Optional(encryptionSchema),
     job: Type.Optional(jobSchema),

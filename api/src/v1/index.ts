@@ -2,6 +2,7 @@ export * from './accounts.ts';
 export * from './application.ts';
 export * from './autoscale.ts';
 export * from './backup.ts';
+export * from './backup-copy.ts';
 export * from './backup-schedule.ts';
 export * from './backup-store.ts';
 export * from './bootstrap.ts';

@@ -2,6 +2,7 @@ import { type Static, Type } from 'typebox';
 import { applicationNamesSchema } from './application.ts';
 import { backupRequestSchema, recoverableSchema, storeCheckSchema } from './archive-status.ts';
 import { autoscaleStatusSchema } from './autoscale.ts';
+import { backupCopyStatusSchema } from './backup-copy.ts';
 import { binlogConsumersSchema } from './binlog-consumers.ts';
 import { bootstrapStatusSchema } from './bootstrap.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
@@ -227,6 +228,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     recoverable: Type.Optional(recoverableSchema),
     backupStore: Type.Optional(storeCheckSchema),
     backupRequest: Type.Optional(backupRequestSchema),
+    backupCopy: Type.Optional(backupCopyStatusSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
     sites: Type.Optional(sitesStatusSchema),
     formerSite: Type.Optional(formerSiteSchema),

@@ -2,6 +2,7 @@ import { parseDurationMs } from '../duration.ts';
 import { parseQuantity } from '../quantity.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { DEFAULT_ARCHIVE_INTERVAL } from '../v1/cluster-backup.ts';
+import { checkBackupCopy } from './backup-copy.ts';
 import { checkStore } from './backup-store.ts';
 import { checkAmounts } from './resources.ts';
 import type { ProblemRule } from './rule.ts';
@@ -13,6 +14,7 @@ export const checkBackup: ProblemRule = ({ spec: { backup } }) => {
   const isTooSlow = parseQuantity(job?.maxBandwidth ?? '1Mi') < parseQuantity('1Mi');
   return [
     ...checkStore(store, 'spec.backup.store'),
+    ...checkBackupCopy(backup),
     ...checkAmounts('spec.backup.job.resources', { requests: {}, limits: {}, ...job?.resources }),
     ...(intervalMs < 100 || intervalMs > 60_000
       ? [invalid('archive.interval', 'must be between 100ms and 1m')]

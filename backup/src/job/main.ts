@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { listenHostOf } from '@radondb/api';
 import {
+  type CopyTask,
   JOB_EXIT_CODES,
   JOB_FAILURE_REASONS,
   JOB_PROGRESS_PATH,
@@ -13,13 +14,16 @@ import {
   type JobRequest,
   type JobResult,
   parseJobRequest,
+  type StoreSettings,
   storeMounts,
 } from '@radondb/api/backup';
 import { messageOf } from '@radondb/runtime';
 import { type Logger, pino } from 'pino';
 import { BackupError } from '../errors.ts';
 import { openStore } from '../store/open-store.ts';
+import type { Store, StoreOptions } from '../store/store.ts';
 import { failureOf } from './failure.ts';
+import type { Job } from './job.ts';
 import { type Report, trackProgress } from './progress.ts';
 import { type JobPod, runTask } from './run-task.ts';
 
@@ -29,7 +33,16 @@ const LOG_EVERY_MS = 10_000;
 /** Kubernetes cuts off a longer termination message. */
 const RESULT_BYTES = 4_096;
 
-export async function runJob(signal: AbortSignal, pod: JobPod): Promise<number> {
+/** The copy builds on the other tasks, so the program passes it in. */
+interface Copier {
+  copy(
+    job: Job,
+    task: CopyTask,
+    openSource: (settings: StoreSettings) => Promise<Store>,
+  ): Promise<NonNullable<JobResult['copy']>>;
+}
+
+export async function runJob(signal: AbortSignal, pod: JobPod & Copier): Promise<number> {
   const { env } = process;
   const log = pino({ base: null }, pino.destination({ dest: 1, sync: true }));
   const result: JobResult = {};
@@ -42,16 +55,20 @@ export async function runJob(signal: AbortSignal, pod: JobPod): Promise<number> 
         `This Job was copied from the namespace ${timeline.namespace}`,
       );
     const { report, current } = publishProgress(env, log);
-    const store = await openStore(settings, storeMounts(env), {
+    const options: StoreOptions = {
       patienceMs: STORE_PATIENCE_MS,
       onRetry: ({ message }) => {
         log.warn({ reason: message }, 'repeating a request to the store');
         report({ ...current(), message });
       },
-    });
+    };
+    const store = await openStore(settings, storeMounts(env), options);
+    const openSource = (it: StoreSettings) => openStore(it, storeMounts(env, 'source'), options);
     const controllerNow = requestedAtMs ? () => requestedAtMs + performance.now() : undefined;
     const job = { store, timeline, signal, report, controllerNow, serverMemory: pod.serverMemory };
-    await runTask(job, task, { pod, log, result });
+    if (task.kind === 'copy' || task.kind === 'inspect-copy')
+      result.copy = await pod.copy(job, task, openSource);
+    else await runTask(job, task, { pod, log, result });
     log.info(result, 'the Job has finished');
   } catch (error) {
     const cause = signal.aborted ? new BackupError('Interrupted', messageOf(signal.reason)) : error;

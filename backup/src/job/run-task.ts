@@ -3,6 +3,7 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   type BackupManifest,
+  type CopyTask,
   type JobResult,
   type JobTask,
   KEEPERS,
@@ -37,7 +38,7 @@ export interface JobPod extends Pick<Job, 'serverMemory'> {
 /** @param result filled step by step, so that a later failure does not hide a published backup */
 export async function runTask(
   job: Job,
-  task: JobTask,
+  task: Exclude<JobTask, CopyTask>,
   { pod, log, result }: { pod: JobPod; log: EventLog; result: JobResult },
 ): Promise<void> {
   if (task.kind === 'delete') return await deleteBackup(job, task.id, task.timelineEnded === true);

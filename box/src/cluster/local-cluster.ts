@@ -254,6 +254,7 @@ export class LocalCluster {
       ...(stored?.recoverable && { recoverable: stored.recoverable }),
       ...(stored?.backupStore && { backupStore: stored.backupStore }),
       ...(stored?.backupRequest && { backupRequest: stored.backupRequest }),
+      ...(stored?.backupCopy && { backupCopy: stored.backupCopy }),
       conditions: conditionsOf(status, this.#object),
     };
     const live = withAgents({ ...object, status: merged }, agent, (member) => ({

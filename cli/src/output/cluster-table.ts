@@ -7,6 +7,7 @@ import { failoverEstimateOf } from './failover-estimate.ts';
 import { latencyLines } from './latency-lines.ts';
 import { cutOverWarnings, migrationSummary } from './migration-lines.ts';
 import { recoverableOf } from './recoverable.ts';
+import { secondStoreOf } from './second-store.ts';
 import { siteSummary } from './site-lines.ts';
 import { renderTable } from './table.ts';
 import { uncleanShutdownOf } from './unclean-shutdown.ts';
@@ -16,6 +17,7 @@ const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD
 const NOTICES = [
   'LaterWritesStored',
   'StatementEnded',
+  'BackupCopied',
   'OutOfMemory',
   'ReplicationBlocked',
   'EvidenceRetention',
@@ -58,6 +60,7 @@ export function clusterLines(
     ...(isRunning ? latencyLines(cluster, terminal) : []),
     ...uncleanShutdownOf(cluster, terminal),
     ...recoverableOf(cluster, terminal),
+    ...secondStoreOf(cluster, terminal),
     ...lastChangeOf(view.cluster, terminal),
     ...(isRunning ? binlogLines(cluster, terminal) : []),
   ];

@@ -17,6 +17,7 @@ import {
   type Bootstrap,
   MYSQL_VERSIONS,
   storeLabels,
+  storesOverlap,
 } from '@radondb/api/v1';
 import type { ResolvedSource } from '@radondb/kube/clusters';
 import { NotDoneError } from '../exit-codes.ts';
@@ -100,6 +101,7 @@ export function copyOf(origin: Origin, wanted: NewCluster): Copy {
     bootstrap: { restore: { ...wanted.restore, ...(earlier && { supersedes: earlier }) } },
   };
   const warnings = [
+    secondStoreWarning(original, spec, wanted),
     plan === null &&
       `The store cannot be read from here, so the target has not been checked. The series is that of ${data ? 'the Backup objects' : 'the running cluster'}.`,
     cluster === null &&
@@ -208,6 +210,10 @@ function backupOf(original: Spec, origin: Origin, data: Data | undefined): Spec 
   const { cluster, resolved } = origin;
   const store = cluster === null ? resolved.store : cluster.spec.backup?.store;
   if (store === undefined) return {};
+  const { copy, ...settings } = original.backup ?? { store };
+  // The members must not write to a second store that the data is restored from.
+  if (cluster === null && copy && !storesOverlap(store, settings.store))
+    return withoutBackup(original);
   const { identitySecret } = resolved;
   const own = cluster?.spec.backup?.encryption ?? original.backup?.encryption;
   const recipients = own?.recipients ?? data?.recipients ?? [];
@@ -220,7 +226,14 @@ function backupOf(original: Spec, origin: Origin, data: Data | undefined): Spec 
     );
   const key = cluster?.spec.backup?.encryption ? own?.identitySecret : identitySecret;
   const encryption = { recipients: [...recipients], ...(key && { identitySecret: key }) };
-  return { backup: { ...original.backup, store, ...(recipients.length > 0 && { encryption }) } };
+  return { backup: { ...settings, store, ...(recipients.length > 0 && { encryption }) } };
+}
+
+function secondStoreWarning(original: Spec, spec: Spec, wanted: NewCluster): string | false {
+  if (original.backup?.copy === undefined || !wanted.hasBackups) return false;
+  return spec.backup === undefined
+    ? `${wanted.name} takes no backups, because its members must not write to the second store. Set spec.backup.`
+    : `${wanted.name} has no second store. Set spec.backup.copy if it needs one.`;
 }
 
 /** The members still need the workload identity to read the store. */

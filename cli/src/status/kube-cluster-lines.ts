@@ -9,6 +9,7 @@ import { failoverEstimateOf } from '../output/failover-estimate.ts';
 import { latencyLines } from '../output/latency-lines.ts';
 import { migrationSummary } from '../output/migration-lines.ts';
 import { recoverableOf } from '../output/recoverable.ts';
+import { secondStoreOf } from '../output/second-store.ts';
 import { siteSummary } from '../output/site-lines.ts';
 import { storageLineOf } from '../output/storage-line.ts';
 import { renderTable } from '../output/table.ts';
@@ -48,6 +49,7 @@ export function kubeClusterLines(
     ...uncleanShutdownOf(cluster, terminal),
     ...storageLineOf(cluster, terminal),
     ...recoverableOf(cluster, terminal),
+    ...secondStoreOf(cluster, terminal),
     ...lastChangeOf(cluster, terminal),
     ...endpointLines(cluster, terminal),
     ...binlogLines(cluster, terminal),

@@ -13,11 +13,13 @@ import { SWEEP_EVENT_REASONS } from './accounts/sweep/describe.ts';
 import { AccountSweeps } from './accounts/sweep/sweeps.ts';
 import { redirectSecrets } from './accounts/user/copied-secrets.ts';
 import { ClusterBackups } from './backup/cluster-backups.ts';
+import { fetchProgress } from './backup/job-run.ts';
 import { EVENT_REASONS } from './cluster/actions.ts';
 import { reportIncompleteArchives } from './cluster/archive-events.ts';
 import { BY_PROXIED_CLUSTER, proxiedClusterKeys, revisionAt } from './cluster/proxy/observe.ts';
 import { createMysqlClusterReconcile } from './cluster/reconcile.ts';
 import type { Kind } from './kind.ts';
+import { copyingClusterKeys, prepareSecondStore } from './second-store/reconcile.ts';
 import { backupsOf, changedBeyondProgress, clusterKeyOf } from './stored-backups.ts';
 
 const CHILDREN: readonly Resource[] = [
@@ -54,6 +56,7 @@ export const mysqlClusterKind: Kind = {
       keysFrom({ source: caches.of(declared), keysOf: declaredIn, isDependent: true }),
     ),
     keysFrom({ source: caches.of(resources.PODS), keysOf: proxiedClusterKeys, isDependent: true }),
+    keysFrom({ source: caches.of(resources.JOBS), keysOf: copyingClusterKeys, isDependent: true }),
     ...CHILDREN.map((child) =>
       keysFrom({ source: caches.of(child), keysOf: clusterKeys, isDependent: true }),
     ),
@@ -74,6 +77,11 @@ export const mysqlClusterKind: Kind = {
         ...context,
         backups: caches.of(resources.BACKUPS).store,
       }),
+      secondStore: (...args) =>
+        prepareSecondStore(
+          { ...context, backups: caches.of(resources.BACKUPS).store, progress: fetchProgress },
+          ...args,
+        ),
       accounts: new AccountSweeps({
         ...context,
         within: (resource, name) => caches.of(resource).store.byIndex(BY_NAMESPACE, name),

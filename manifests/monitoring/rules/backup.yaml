@@ -11,6 +11,14 @@ groups:
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} has no recent backup"
           description: There is no usable backup, or the newest one is older than spec.backup.maxAge.
+      - alert: RadonDBBackupNotCopied
+        expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_copied) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The second backup store of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is not up to date"
+          description: The condition BackupCopied names the cause.
       - alert: RadonDBBackupFailed
         expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_failed) == 1
         for: 5m

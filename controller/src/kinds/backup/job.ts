@@ -27,7 +27,7 @@ import {
   withPullSettings,
 } from '../cluster/resources/pod-settings.ts';
 import { installer, PAYLOAD, RESTRICTED, SECRET_MODE } from '../cluster/resources/pod-template.ts';
-import { mounted, storeAccess, userSecret } from '../cluster/resources/store-access.ts';
+import { type Mounted, mounted, storeAccess, userSecret } from '../cluster/resources/store-access.ts';
 import type { StoredBackup } from '../stored-backups.ts';
 import { claimNameOf } from './claim.ts';
 import { JOB_CONTAINER } from './job-run.ts';
@@ -111,18 +111,38 @@ function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V
   ];
   const resources = resourcesOf(cluster, !['delete', 'find'].includes(request.task.kind));
   const initResources = resources.limits?.['cpu'] === undefined ? undefined : resources;
+  const image = server
+    ? (server.spec.mysql.image ?? operator.mysqlImages[server.spec.mysql.version])
+    : operator.agentImage;
+  const env = server && server.spec.backup?.job?.resources === undefined ? [SERVER_BUDGET] : [];
+  const pod = cluster?.spec.pod ?? backup.status?.pod;
+  return {
+    ...jobPod({ request, cluster, pod, image, parts, resources, env }),
+    ...(server && { initContainers: [installer(operator.agentImage, initResources)] }),
+  };
+}
+
+/** A pod that runs the program of api/src/backup/job.ts. */
+export function jobPod(
+  input: Pick<JobInput, 'request' | 'cluster'> & {
+    readonly pod: Parameters<typeof podSecurity>[0];
+    readonly image: string;
+    readonly parts: readonly Mounted[];
+    readonly resources: NonNullable<V1Container['resources']>;
+    readonly env?: Mounted['env'];
+  },
+): V1PodSpec {
+  const { request, cluster, pod, image, parts, resources } = input;
   const container: V1Container = {
     name: JOB_CONTAINER,
-    image: server
-      ? (server.spec.mysql.image ?? operator.mysqlImages[server.spec.mysql.version])
-      : operator.agentImage,
+    image,
     command: [`${PAYLOAD}/node`, ...JOB_NODE_ARGS, `${PAYLOAD}/worker.mjs`, 'backup-job'],
     env: [
       { name: JOB_VARIABLES.request, value: JSON.stringify(request) },
       { name: JOB_VARIABLES.resultFile, value: RESULT_FILE },
       { name: 'RADONDB_NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },
       ...parts.flatMap(({ env }) => env),
-      ...(server && server.spec.backup?.job?.resources === undefined ? [SERVER_BUDGET] : []),
+      ...(input.env ?? []),
     ],
     ports: [{ name: 'progress', containerPort: JOB_PROGRESS_PORT }],
     resources,
@@ -139,16 +159,15 @@ function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V
     // The account carries workload identity. The Job never calls the Kubernetes API.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    securityContext: podSecurity(cluster?.spec.pod ?? backup.status?.pod),
+    securityContext: podSecurity(pod),
     ...(cluster && placement(cluster)),
-    ...(server && { initContainers: [installer(operator.agentImage, initResources)] }),
     containers: [container],
     volumes: [{ name: 'tmp', emptyDir: {} }, ...parts.flatMap(({ volumes }) => volumes)],
   };
 }
 
 /** A quota that requires a limit of the members requires it of every pod. */
-function resourcesOf(cluster: SourceCluster | null, runsServer: boolean) {
+export function resourcesOf(cluster: SourceCluster | null, runsServer: boolean) {
   const own = cluster?.spec.backup?.job?.resources;
   if (own !== undefined && (runsServer || own.limits !== undefined)) return resourcesAsTexts(own);
   const { requests } = runsServer ? SERVER_RESOURCES : DELETE_RESOURCES;

@@ -35,6 +35,7 @@ import { observeProxy, type ProxyPods } from './proxy/observe.ts';
 import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { proxyPolicyName } from './resources/proxy.ts';
+import { copyAccountName } from './resources/service-account.ts';
 import { observeBootstrap } from './restore/observe-bootstrap.ts';
 import { observeZones } from './roles/observe-zones.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
@@ -117,7 +118,7 @@ function objectsOf(read: ReadObject, cluster: KubeObject): ReadonlyMap<string, K
   const set = statefulSetName(name);
   const members = possibleMembers(name);
   const named: readonly (readonly [Resource, readonly string[]])[] = [
-    [resources.SERVICE_ACCOUNTS, [set]],
+    [resources.SERVICE_ACCOUNTS, [set, copyAccountName(name)]],
     [resources.ROLES, [set]],
     [resources.ROLE_BINDINGS, [set]],
     [resources.POD_DISRUPTION_BUDGETS, [set, proxyPolicyName(name)]],

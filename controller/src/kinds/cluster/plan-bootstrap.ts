@@ -20,6 +20,8 @@ import type { Action } from './actions.ts';
 import type { Kept } from './kept.ts';
 import type { Observation } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
+import { whyNotEmpty } from './restore/second-store.ts';
+import { storedStatus } from './status/part.ts';
 import { awaitsExpansion } from './storage/exact-size.ts';
 import { volumeOf } from './storage/volume.ts';
 
@@ -66,7 +68,7 @@ export function planBootstrap(
   if (first === null || !all.every(isEmpty)) return only(waitingFor(all));
   const reported =
     own && statusOf(own, { first, retryAt: before?.retryAt, nowMs: observation.nowMs });
-  if (reported !== null) return only(reported);
+  if (reported !== null) return only(unlessCopied(reported, observation, cluster));
   const { bootstrapSource: source = new SourceError('The source is not known') } = observation;
   if (source instanceof SourceError)
     return only({ phase: 'Failed', reason: source.code, message: source.message });
@@ -86,6 +88,16 @@ export function planBootstrap(
   };
   const status = { phase: 'Restoring', message: 'Starting.' } as const;
   return { status, actions: [{ do: 'stage-restore', member: first.member, order }] };
+}
+
+function unlessCopied(
+  status: BootstrapStatus,
+  observation: Observation,
+  { spec }: CompleteMysqlCluster,
+): BootstrapStatus {
+  if (status.reason !== STORE_EMPTY) return status;
+  const { metadata } = observation.cluster;
+  return whyNotEmpty(spec.backup?.copy, metadata, storedStatus(observation)) ?? status;
 }
 
 function bootstrapOrder({ from, supersedes, optional }: RestoreSpec) {

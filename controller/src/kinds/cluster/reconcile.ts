@@ -41,6 +41,11 @@ export interface MysqlClusterDeps extends ObserveDeps {
     withCondition(key: string, status: MysqlClusterStatus): MysqlClusterStatus;
     maintain(cluster: KubeObject, status: MysqlClusterStatus, signal: AbortSignal): Promise<void>;
   };
+  readonly secondStore?: (
+    observation: Observation,
+    status: MysqlClusterStatus,
+    signal: AbortSignal,
+  ) => Promise<{ readonly status: MysqlClusterStatus; act(): Promise<boolean> }>;
   readonly accounts?: {
     withConditions(observation: Observation, status: MysqlClusterStatus): MysqlClusterStatus;
     run(
@@ -84,7 +89,8 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     const observation = { ...(await observe(deps, cluster, signal)), admitted };
     const plan = planMysqlCluster(observation);
     const planned = deps.backups?.withCondition(key, plan.status) ?? plan.status;
-    const status = await withAccounts(deps, observation, planned, signal);
+    const copying = await deps.secondStore?.(observation, planned, signal);
+    const status = await withAccounts(deps, observation, copying?.status ?? planned, signal);
     const record = (event: Omit<Parameters<typeof deps.events.record>[0], 'regarding'>): void => {
       if (event.reason === EVENT_REASONS.switchoverFailed) backoff.failed(key, deps.now());
       if (event.reason === EVENT_REASONS.switchover) backoff.forget(key);
@@ -108,7 +114,8 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       }
     }
     await deps.backups?.maintain(cluster, status, signal);
-    if (await deps.accounts?.run(observation, status, signal))
+    const busy = [await deps.accounts?.run(observation, status, signal), await copying?.act()];
+    if (busy.includes(true))
       return { outcome: plan.outcome, requeueAfterMs: Math.min(plan.requeueAfterMs, SOON_MS) };
     const random = (deps.random ?? Math.random)();
     const requeueAfterMs = fleetRequeueMs(deps.clusters?.() ?? 1, plan.requeueAfterMs, random);

@@ -13,7 +13,7 @@ import { storedStatus } from '../status/part.ts';
 import { describeVolumes } from './choose-volume.ts';
 import { restoringPods } from './restoring-pods.ts';
 import { OLD_AGENT_IMAGE, type Step } from './steps.ts';
-import { withoutSuspended } from './suspended.ts';
+import { isStoreOfOriginal, withoutSuspended } from './suspended.ts';
 
 /** The command that gives up volumes is not offered during an ordinary start. */
 const PATIENCE_MS = 300_000;
@@ -106,10 +106,15 @@ function suspension(seen: Seen, step: Step): Verdict | null {
     spec.sites && !sites
       ? 'This copy does not use spec.sites, which names the other site of the original. '
       : '';
-  if (!spec.backup || backup) return link ? [R.siteOfOriginal, link.trim()] : null;
+  const { namespace } = seen.cluster.metadata;
+  const sharesSecond = isStoreOfOriginal(step.separation, backup?.copy?.store, namespace);
+  const effect = sharesSecond
+    ? 'does not use its second store, because spec.backup.copy.store'
+    : 'takes no backups, because spec.backup.store';
+  if (!sharesSecond && (!spec.backup || backup)) return link ? [R.siteOfOriginal, link.trim()] : null;
   return [
     R.storeOfOriginal,
-    `${link}This cluster is a copy and takes no backups, because spec.backup.store may be in use by the original, and may have its later writes. If the original still exists, change the bucket or prefix. Only if it is gone and this cluster takes its place, run: ${commandOf(seen, step, 'replace')}`,
+    `${link}This cluster is a copy and ${effect} may be in use by the original, and may have its later writes. If the original still exists, change the bucket or prefix. Only if it is gone and this cluster takes its place, run: ${commandOf(seen, step, 'replace')}`,
   ];
 }
 

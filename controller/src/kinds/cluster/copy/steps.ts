@@ -66,7 +66,7 @@ export function beginCopy(
       // The manifest may be newer than the claims, and name the store that the original has now.
       stores: union(
         stores,
-        origin ? [origin.store, spec.backup && folderOf(spec.backup.store, origin.namespace)] : [],
+        origin ? [origin.store, ...foldersOf(spec.backup, origin.namespace)] : [],
       ),
       peers: union(peers, [peerOf(spec)]),
       isIndependent: true,
@@ -181,13 +181,19 @@ function storeOfCopy(
   const namespace = formerNamespaces.at(-1) ?? recorded ?? own;
   // The volumes of a local cluster's store are in the data folder, and were copied with it.
   const hasOwnStore = operator.isSingleMachine && backup?.store.volume && namespace === own;
+  const second = backup?.copy?.store;
+  const shared = second && !second.volume ? [folderOf(second, namespace)] : [];
   return {
     ...(formerNamespaces.length === 0 && {
       formerNamespaces: [namespace],
-      stores: backup ? [folderOf(backup.store, namespace)] : [],
+      stores: foldersOf(backup, namespace),
     }),
-    ...(hasOwnStore && { stores: [], replaces: true }),
+    ...(hasOwnStore && { stores: shared, replaces: true }),
   };
+}
+
+function foldersOf(backup: StepInput['spec']['backup'], namespace: string): string[] {
+  return [backup?.store, backup?.copy?.store].flatMap((it) => (it ? folderOf(it, namespace) : []));
 }
 
 /** An ID in the form of a UUID. The next incarnation would collide with the original's. */

@@ -17,13 +17,14 @@ import { primaryService } from './primary-service.ts';
 import { replicasService } from './replicas-service.ts';
 import { role } from './role.ts';
 import { roleBinding } from './role-binding.ts';
-import { serviceAccount } from './service-account.ts';
+import { copyServiceAccount, serviceAccount } from './service-account.ts';
 import { readersSet, statefulSet } from './stateful-set.ts';
 
 /** The StatefulSets come last: their pods need the others. */
 export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
   return [
     serviceAccount(model),
+    ...copyServiceAccount(model),
     role(model),
     roleBinding(model),
     configMap(model),

@@ -16,3 +16,22 @@ export function serviceAccount(model: ClusterModel): DesiredObject {
     fields: { automountServiceAccountToken: false },
   });
 }
+
+/** No cluster name contains a dot, so the members of no cluster have this account. */
+export function copyAccountName(cluster: string): string {
+  return `${cluster}.backup-copy`;
+}
+
+/** The workload identity of the Jobs that write to the second store. It has no role. */
+export function copyServiceAccount(model: ClusterModel): readonly DesiredObject[] {
+  if (model.backup?.copy === undefined) return [];
+  return [
+    objectOf({
+      resource: SERVICE_ACCOUNTS,
+      model,
+      name: copyAccountName(model.name),
+      annotations: { ...model.backup.copy.serviceAccountAnnotations },
+      fields: { automountServiceAccountToken: false },
+    }),
+  ];
+}

@@ -1,0 +1,98 @@
+/** The second backup store. See docs/guides/second-store.md. */
+import { type Static, Type } from 'typebox';
+import { type BackupStoreSpec, backupStoreSchema, storePathOf } from './backup-store.ts';
+import { closed } from './structural.ts';
+import { textMap } from './text-map.ts';
+import { DURATION_PATTERN } from './values.ts';
+
+/** On a MysqlCluster: a new value copies everything to the second store now. */
+export const COPY_BACKUPS_ANNOTATION = 'radondb.com/copy-backups';
+export const BACKUP_COPIED = 'BackupCopied';
+export const DEFAULT_COPY_WINDOW = '336h';
+
+/** `MysqlCluster.spec.backup.copy`. */
+export const backupCopySchema = Type.Object(
+  {
+    store: Type.Object(backupStoreSchema.properties, {
+      ...backupStoreSchema,
+      description: 'The second store. Only the copy Jobs get its Secrets and its volume.',
+    }),
+    recoveryWindow: Type.Optional(
+      Type.String({
+        pattern: DURATION_PATTERN,
+        maxLength: 32,
+        default: DEFAULT_COPY_WINDOW,
+        description:
+          'Every moment of this period stays recoverable from the second store. Older backups and binary logs are deleted there, including manual backups.',
+        'x-radondb-message': 'must be a duration in hours, such as 168h for 7 days',
+      }),
+    ),
+    serviceAccountAnnotations: Type.Optional(
+      textMap(
+        'annotations',
+        'Annotations for NAME.backup-copy, the ServiceAccount of the copy Jobs. Its workload identity is used for each of the two stores that has no credentialsSecret.',
+      ),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Copies backups and the archive to a second store within 15 minutes. A change restarts no member.',
+  },
+);
+
+const text = (description: string) => Type.Optional(Type.String({ description }));
+
+/** What a copy Job has found in the second store. */
+export const copyStateSchema = Type.Object({
+  copiedUntil: text('It has the transactions that the first store had at this time (RFC 3339).'),
+  recoverable: Type.Optional(
+    Type.Object(
+      {
+        from: Type.String({ description: 'The earliest time (RFC 3339).' }),
+        to: Type.String({ description: 'The latest time (RFC 3339).' }),
+      },
+      { description: 'The newest period of this timeline that it can restore to any moment.' },
+    ),
+  ),
+  backup: text('The ID of its newest usable backup.'),
+});
+
+/** `MysqlCluster.status.backupCopy`. */
+export const backupCopyStatusSchema = Type.Object(
+  {
+    location: Type.String({ description: 'Identifies the second store and the timeline.' }),
+    ...copyStateSchema.properties,
+    lastRun: Type.Optional(
+      Type.Object(
+        {
+          startedAt: Type.String({ description: 'When the Job was created (RFC 3339).' }),
+          settings: Type.String({ description: 'A digest of the settings that it used.' }),
+          backups: text('A digest of the newest Backup at that time.'),
+          request: text(`The value of the annotation ${COPY_BACKUPS_ANNOTATION} at that time.`),
+          reason: text('Machine-readable cause of its failure.'),
+          message: text('Why it failed, or a warning.'),
+        },
+        { description: 'The last copy Job that has ended.' },
+      ),
+    ),
+  },
+  { description: 'The state of the second store.' },
+);
+
+export type BackupCopySpec = Static<typeof backupCopySchema>;
+export type BackupCopyStatus = Static<typeof backupCopyStatusSchema>;
+export type CopyState = Static<typeof copyStateSchema>;
+
+/** Whether one store is the other, or lies inside it. Two endpoints count as two services. */
+export function storesOverlap(a: BackupStoreSpec, b: BackupStoreSpec): boolean {
+  const [one, other] = [placeOf(a), placeOf(b)];
+  return one.startsWith(other) || other.startsWith(one);
+}
+
+function placeOf(store: BackupStoreSpec): string {
+  const { s3, azure, gcs, volume } = store;
+  const endpoint = s3?.endpoint?.toLowerCase().replace(/\/$/, '');
+  const names = [s3?.bucket, azure?.account, azure?.container, gcs?.bucket, volume?.claimName];
+  return [endpoint, ...names, ...storePathOf(store).split('/').filter(Boolean), ''].join('/');
+}

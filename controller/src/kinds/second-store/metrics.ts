@@ -1,0 +1,46 @@
+/** Metrics of each cluster that has the condition BackupCopied. */
+import type { MysqlClusterStatus } from '@radondb/api';
+import { BACKUP_COPIED } from '@radondb/api/v1';
+import { keyOf, keysFrom, nameOfKey } from '@radondb/kube';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { Gauge, type Registry } from 'prom-client';
+import type { Sources } from '../../sources.ts';
+import { conditionOf } from '../backup/source-cluster.ts';
+
+const METRICS = [
+  ['radondb_backup_copied', '1 if the condition BackupCopied is True.'],
+  [
+    'radondb_backup_copied_until_timestamp_seconds',
+    'The second store has the transactions that the first had at this time, or 0.',
+  ],
+] as const;
+
+export function registerCopyMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
+  const source = caches.of(MYSQL_CLUSTERS);
+  // Parsing 1,000 clusters at each scrape would block the event loop.
+  const known = new Map<string, readonly number[]>();
+  keysFrom({ source, keysOf: ({ metadata }) => [keyOf(metadata)] }).onKey((it) => known.delete(it));
+  for (const [index, [name, help]] of METRICS.entries()) {
+    new Gauge({
+      name,
+      help,
+      labelNames: ['namespace', 'cluster', 'mysql_cluster'],
+      registers: [registry],
+      collect() {
+        this.reset();
+        for (const key of source.store.keys()) {
+          if (!known.has(key)) known.set(key, valuesOf(source.store.get(key)?.['status'] ?? {}));
+          const value = known.get(key)?.[index];
+          const { namespace = '', name: cluster } = nameOfKey(key);
+          if (value !== undefined) this.set({ namespace, cluster, mysql_cluster: cluster }, value);
+        }
+      },
+    });
+  }
+}
+
+function valuesOf(status: MysqlClusterStatus): readonly number[] {
+  const condition = conditionOf(status, BACKUP_COPIED);
+  const seconds = Date.parse(status.backupCopy?.copiedUntil ?? '') / 1_000 || 0;
+  return condition === undefined ? [] : [Number(condition.status === 'True'), seconds];
+}
