@@ -211,3 +211,10 @@ test('the first row warns about placement and memory', () => {
     '2 members of MySQL 9.7. SharedNode: 1. SharedZone: 2. MemoryLow: 3.',
   );
 });
+
+test('a drill has no second store', () => {
+  const backup = { store: { s3: {} }, copy: { store: { s3: { bucket: 'elsewhere' } } } };
+  const { spec, copy, notCopied } = plan({ backup });
+  assert.doesNotMatch(JSON.stringify([spec, copy]), /elsewhere/);
+  assert.deepEqual(notCopied, ['spec.backup.copy']);
+});

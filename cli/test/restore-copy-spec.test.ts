@@ -143,3 +143,20 @@ it("prints the plan's warnings without control characters", () => {
   const plan = planOf({ storedBytes: 1 }, { segments: 0, segmentBytes: 0, warnings: ['a\x1bb'] });
   assert.equal(describePlan(plan, {}).at(-1), 'Warning:   a\\u001bb');
 });
+
+it('a restored cluster never writes to the second store of its original', () => {
+  const second = { s3: { bucket: 'second' } };
+  const spec = { backup: { store, copy: { store: second } } };
+  const plan = planOf({}, { spec });
+  for (const origin of [
+    { cluster: live(spec) },
+    { cluster: live(spec), store: second },
+    { plan },
+  ]) {
+    assert.deepEqual(copy(origin).spec.backup, { store });
+    assert.match(copy(origin).warnings[0], /has no second store/);
+  }
+  const restored = copy({ plan, store: second });
+  assert.equal(restored.spec.backup, undefined);
+  assert.match(restored.warnings[0], /takes no backups/);
+});

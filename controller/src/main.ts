@@ -12,10 +12,10 @@ import { compileSchemas } from './compile-schemas.ts';
 import { readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
-import { registerCopyMetrics } from './kinds/second-store/metrics.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
 import { registerConditionMetrics } from './kinds/cluster/metrics.ts';
 import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
+import { registerCopyMetrics } from './kinds/second-store/metrics.ts';
 import { createSources } from './sources.ts';
 import { keepWebhookCertificates } from './webhook-certificates.ts';
 

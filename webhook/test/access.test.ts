@@ -120,3 +120,14 @@ test('the webhook of a local cluster refuses a sidecar, which it could not run',
     /needs containers/,
   );
 });
+
+test('a second store needs access to its own Secret, and to that of the data that it receives', () => {
+  const copying = (s3) => ({ backup: { ...backup(), copy: { store: { s3 } } } });
+  const before = copying({ bucket: 'second', credentialsSecret: 'second' });
+  assert.deepEqual(needed('MysqlCluster', before, { backup: backup() }), [
+    'get secrets/s3',
+    'get secrets/second',
+  ]);
+  assert.deepEqual(needed('MysqlCluster', { ...before, replicas: 5 }, before), []);
+  assert.deepEqual(needed('MysqlCluster', copying({ bucket: 'mine' }), before), ['get secrets/s3']);
+});

@@ -46,6 +46,7 @@ const DATA: readonly string[] = [
   // The whole hostPath is refused.
   'MysqlCluster.pod.volumes.#.hostPath.path',
   'MysqlCluster.backup.serviceAccountAnnotations.*',
+  'MysqlCluster.backup.copy.serviceAccountAnnotations.*',
   'MysqlCluster.sites.service.annotations.*',
   // The agent only checks its signature, and ignores it otherwise.
   'MysqlCluster.sites.token',

@@ -56,6 +56,7 @@ export async function runJob(signal: AbortSignal, pod: JobPod & Copier): Promise
       );
     const { report, current } = publishProgress(env, log);
     const options: StoreOptions = {
+      signsOnlyDigests: task.kind === 'copy',
       patienceMs: STORE_PATIENCE_MS,
       onRetry: ({ message }) => {
         log.warn({ reason: message }, 'repeating a request to the store');

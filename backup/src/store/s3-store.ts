@@ -26,6 +26,7 @@ import { partBytesFor, sendParts } from './parts.ts';
 import { IDLE_TIMEOUT_MS, Repeater } from './repeater.ts';
 import { createS3Client } from './s3-client.ts';
 import { s3Failure } from './s3-errors.ts';
+import { signOnlyDigests } from './s3-unsigned-body.ts';
 import {
   asFolder,
   type Chunks,
@@ -52,6 +53,7 @@ export async function openS3Store(
 ): Promise<Store> {
   const idleMs = options.idleTimeoutMs ?? IDLE_TIMEOUT_MS;
   const usual = await createS3Client(settings, access, idleMs);
+  if (options.signsOnlyDigests === true) signOnlyDigests(usual);
   const patient = await createS3Client(settings, access, idleMs * COMPLETION_IDLE_FACTOR);
   return new S3Store([usual, patient], settings, options);
 }

@@ -58,6 +58,8 @@ export interface StoreOptions {
   readonly patienceMs?: number;
   /** A connection to a bucket that moves no data for this long is given up. @default 30000 */
   readonly idleTimeoutMs?: number;
+  /** S3 uploads are signed through their MD5 digest, which saves a SHA-256 of every byte. */
+  readonly signsOnlyDigests?: boolean;
   /** Called with the failure before each repetition. */
   readonly onRetry?: (error: StoreError) => void;
 }

@@ -385,6 +385,7 @@ test('a pass over 14 days of archive costs as many requests as one over 7', asyn
     for (const n of range(2, last)) archive(n, n, { at: n * 600, file: n });
     clock.second = last * 600;
     await new ArchiveIndex(first, FOLDER, { saves: true }).read();
+    for (const { key, content } of first.objects.values()) second.set(key, content);
     await copy();
     archive(last + 1, last + 1, { at: clock.second });
     let requests = 0;

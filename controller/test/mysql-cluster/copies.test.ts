@@ -331,3 +331,21 @@ it('a separation request is read as it was written, or not at all', () => {
     }),
   );
 });
+
+it('a copy with a first store of its own still stays out of the second store of its original', async () => {
+  const backup = { ...BACKUP.backup, copy: { store: { s3: { bucket: 'second' } } } };
+  const copy = (await running({ backup })).copy('staging');
+  await converge(copy);
+  assert.deepEqual(copy.config.separation.stores, ['backups/shop', 'second/shop']);
+  const moved = copy.copy('staging', undefined, {
+    backup: { ...backup, store: { s3: { bucket: 'own' } } },
+  });
+  const { status } = await converge(moved);
+  assert.match(
+    status.conditions.find(({ type }) => type === 'Separated').message,
+    /not use its second store/,
+  );
+  moved.follow();
+  await converge(moved);
+  assert.deepEqual([moved.separated(), moved.config.separation.stores], [undefined, []]);
+});

@@ -288,6 +288,15 @@ rules:
                 summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} has no recent backup"
                 description: There is no usable backup, or the newest one is older than spec.backup.maxAge.
                 runbook: docs/runbook/backup.md#radondbbackuptooold
+            - alert: RadonDBBackupNotCopied
+              expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_copied) == 0
+              for: 15m
+              labels:
+                severity: warning
+              annotations:
+                summary: The second backup store of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is not up to date
+                description: The condition BackupCopied names the cause.
+                runbook: docs/runbook/backup.md#radondbbackupnotcopied
             - alert: RadonDBBackupFailed
               expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_failed) == 1
               for: 5m

@@ -27,7 +27,12 @@ import {
   withPullSettings,
 } from '../cluster/resources/pod-settings.ts';
 import { installer, PAYLOAD, RESTRICTED, SECRET_MODE } from '../cluster/resources/pod-template.ts';
-import { type Mounted, mounted, storeAccess, userSecret } from '../cluster/resources/store-access.ts';
+import {
+  type Mounted,
+  mounted,
+  storeAccess,
+  userSecret,
+} from '../cluster/resources/store-access.ts';
 import type { StoredBackup } from '../stored-backups.ts';
 import { claimNameOf } from './claim.ts';
 import { JOB_CONTAINER } from './job-run.ts';

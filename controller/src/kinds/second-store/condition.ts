@@ -35,7 +35,10 @@ export function backupCopied(
       .join(' '),
   });
   if (copiedUntil === undefined)
-    return draft(lastRun?.reason ?? COPY_REASONS.pending, 'The second store is not up to date yet.');
+    return draft(
+      lastRun?.reason ?? COPY_REASONS.pending,
+      'The second store is not up to date yet.',
+    );
   const state = `The second store has what the first had at ${copiedUntil}`;
   if (lastRun?.reason !== undefined) return draft(lastRun.reason, `${state}.`);
   return Math.abs(seen.nowMs - Date.parse(copiedUntil)) <= WITHIN_MS

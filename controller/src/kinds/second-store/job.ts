@@ -41,7 +41,12 @@ export function copyJob(
   const volumeMounts = source.volumeMounts.map((it) => ({ ...it, readOnly: true }));
   const usual = resourcesOf(cluster, false);
   const spec = jobPod({
-    request: { store: copy.store, timeline: { namespace, name, clusterId }, task, requestedAtMs: nowMs },
+    request: {
+      store: copy.store,
+      timeline: { namespace, name, clusterId },
+      task,
+      requestedAtMs: nowMs,
+    },
     cluster,
     pod,
     image,

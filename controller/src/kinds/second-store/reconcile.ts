@@ -3,7 +3,14 @@ import { type MysqlClusterStatus, SEPARATION_REASONS } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
 import { BACKUP_COPIED } from '@radondb/api/v1';
 import { checkBackupCopy } from '@radondb/api/validate';
-import { isAlreadyExists, isConflict, isNotFound, type KubeObject, keyOf, unless } from '@radondb/kube';
+import {
+  isAlreadyExists,
+  isConflict,
+  isNotFound,
+  type KubeObject,
+  keyOf,
+  unless,
+} from '@radondb/kube';
 import { JOBS, MYSQL_CLUSTERS, PODS, SERVICE_ACCOUNTS } from '@radondb/kube/resources';
 import { type JobRun, jobRunOf } from '../backup/job-run.ts';
 import { BACKUP_REASONS } from '../backup/reasons.ts';
@@ -50,7 +57,10 @@ export async function prepareSecondStore(
   const key = keyOf(object.metadata);
   const settings = settingsOf(observation, readSourceCluster(deps.read, key));
   if ('reason' in settings)
-    return { status: withCondition({ type: BACKUP_COPIED, status: 'False', ...settings }), act: stop };
+    return {
+      status: withCondition({ type: BACKUP_COPIED, status: 'False', ...settings }),
+      act: stop,
+    };
   const seen: CopyObservation = {
     ...settings,
     status,
@@ -63,7 +73,9 @@ export async function prepareSecondStore(
     if (step.do === 'delete-job') return await stop();
     // The Job is deleted once its result has come back with the stored status.
     if (step.do !== 'create-job')
-      return backupCopy.lastRun?.startedAt !== storedStatus(observation).backupCopy?.lastRun?.startedAt;
+      return (
+        backupCopy.lastRun?.startedAt !== storedStatus(observation).backupCopy?.lastRun?.startedAt
+      );
     if (deps.read(SERVICE_ACCOUNTS, { namespace, name: copyAccountName(name) }) === undefined)
       return false;
     const image = agentImageFor(name, observation.objects, deps.operator.agentImage);

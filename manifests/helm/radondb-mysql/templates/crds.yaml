@@ -2316,6 +2316,234 @@ spec:
                       additionalProperties:
                         type: string
                         maxLength: 16384
+                    copy:
+                      type: object
+                      required:
+                        - store
+                      description: Copies backups and the archive to a second store within 15 minutes. A change restarts no member.
+                      properties:
+                        store:
+                          type: object
+                          description: The second store. Only the copy Jobs get its Secrets and its volume.
+                          x-kubernetes-validations:
+                            - rule: "(has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.gcs) ? 1 : 0) + (has(self.volume) ? 1 : 0) == 1"
+                              message: must have exactly one of s3, azure, gcs and volume
+                              reason: FieldValueInvalid
+                          properties:
+                            s3:
+                              type: object
+                              required:
+                                - bucket
+                              description: A bucket of Amazon S3 or a compatible service.
+                              x-kubernetes-validations:
+                                - rule: "!has(self.kmsKeyId) || !has(self.serverSideEncryption) || self.serverSideEncryption == 'aws:kms'"
+                                  message: "requires serverSideEncryption: aws:kms"
+                                  reason: FieldValueForbidden
+                                  fieldPath: .kmsKeyId
+                              properties:
+                                bucket:
+                                  type: string
+                                  maxLength: 63
+                                  description: Name of an existing bucket.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
+                                      message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
+                                      reason: FieldValueInvalid
+                                prefix:
+                                  type: string
+                                  maxLength: 256
+                                  description: Prefix of all keys. Several clusters can share one.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
+                                      message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
+                                      reason: FieldValueInvalid
+                                endpoint:
+                                  type: string
+                                  maxLength: 256
+                                  description: URL of an S3-compatible service. Omit it for Amazon S3.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
+                                      message: must be a URL without a path or credentials, such as https://minio.example.com:9000
+                                      reason: FieldValueInvalid
+                                region:
+                                  type: string
+                                  maxLength: 64
+                                  description: Region of the bucket. Defaults to us-east-1.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
+                                      message: must be a region such as eu-central-1
+                                      reason: FieldValueInvalid
+                                pathStyle:
+                                  type: boolean
+                                  description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
+                                credentialsSecret:
+                                  type: string
+                                  maxLength: 253
+                                  description: Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN. New values are used without a restart. Omit it to use workload identity.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                      message: must be lower case letters, digits, "-" and "."
+                                      reason: FieldValueInvalid
+                                caSecret:
+                                  type: string
+                                  maxLength: 253
+                                  description: Secret whose ca.crt holds the CA certificates of the endpoint.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                      message: must be lower case letters, digits, "-" and "."
+                                      reason: FieldValueInvalid
+                                serverSideEncryption:
+                                  enum:
+                                    - AES256
+                                    - aws:kms
+                                  type: string
+                                  description: Server-side encryption to request. Defaults to aws:kms when kmsKeyId is set, and otherwise to the setting of the bucket.
+                                kmsKeyId:
+                                  type: string
+                                  maxLength: 256
+                                  description: KMS key for server-side encryption.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
+                                      message: must be the ID, alias or ARN of a KMS key
+                                      reason: FieldValueInvalid
+                            azure:
+                              type: object
+                              required:
+                                - account
+                                - container
+                              description: A container of Azure Blob Storage.
+                              x-kubernetes-validations:
+                                - rule: has(self.credentialsSecret) || !has(self.endpoint) || self.endpoint.matches('^https://[a-z0-9.-]+[.]blob[.](core[.](windows[.]net|usgovcloudapi[.]net|chinacloudapi[.]cn)|storage[.]azure[.]net)/?$')
+                                  message: must be an https:// endpoint of Azure Blob Storage unless credentialsSecret is set
+                                  reason: FieldValueInvalid
+                                  fieldPath: .endpoint
+                              properties:
+                                account:
+                                  type: string
+                                  maxLength: 24
+                                  description: Name of a storage account without a hierarchical namespace.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9]{3,24}$")
+                                      message: "must be a storage account name: 3 to 24 lower case letters and digits"
+                                      reason: FieldValueInvalid
+                                container:
+                                  type: string
+                                  minLength: 3
+                                  maxLength: 63
+                                  description: Name of an existing container.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
+                                      message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
+                                      reason: FieldValueInvalid
+                                prefix:
+                                  type: string
+                                  maxLength: 256
+                                  description: Prefix of all keys. Several clusters can share one.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
+                                      message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
+                                      reason: FieldValueInvalid
+                                endpoint:
+                                  type: string
+                                  maxLength: 256
+                                  description: URL of the Blob service. Defaults to https://ACCOUNT.blob.core.windows.net.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
+                                      message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
+                                      reason: FieldValueInvalid
+                                credentialsSecret:
+                                  type: string
+                                  maxLength: 253
+                                  description: Secret with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. New values are used without a restart. Omit it to use workload identity.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                      message: must be lower case letters, digits, "-" and "."
+                                      reason: FieldValueInvalid
+                            gcs:
+                              type: object
+                              required:
+                                - bucket
+                              description: A bucket of Google Cloud Storage.
+                              x-kubernetes-validations:
+                                - rule: has(self.credentialsSecret) || !has(self.endpoint) || self.endpoint.matches('^https://storage[a-z0-9.-]*[.]googleapis[.]com/?$')
+                                  message: must be an https:// endpoint of Cloud Storage unless credentialsSecret is set
+                                  reason: FieldValueInvalid
+                                  fieldPath: .endpoint
+                              properties:
+                                bucket:
+                                  type: string
+                                  maxLength: 222
+                                  description: Name of an existing bucket.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
+                                      message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
+                                      reason: FieldValueInvalid
+                                prefix:
+                                  type: string
+                                  maxLength: 256
+                                  description: Prefix of all keys. Several clusters can share one.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
+                                      message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
+                                      reason: FieldValueInvalid
+                                endpoint:
+                                  type: string
+                                  maxLength: 256
+                                  description: URL of the service. Defaults to https://storage.googleapis.com.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
+                                      message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
+                                      reason: FieldValueInvalid
+                                credentialsSecret:
+                                  type: string
+                                  maxLength: 253
+                                  description: Secret whose credentials.json is the key of a service account. New values are used without a restart. Omit it to use workload identity.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                      message: must be lower case letters, digits, "-" and "."
+                                      reason: FieldValueInvalid
+                            volume:
+                              type: object
+                              required:
+                                - claimName
+                              description: A shared volume, such as NFS.
+                              properties:
+                                claimName:
+                                  type: string
+                                  maxLength: 253
+                                  description: An existing ReadWriteMany PersistentVolumeClaim that user 999 can write to. Members cannot start while it cannot be mounted.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                      message: must be lower case letters, digits, "-" and "."
+                                      reason: FieldValueInvalid
+                                path:
+                                  type: string
+                                  maxLength: 256
+                                  description: Directory in the volume. Several clusters can share one.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
+                                      message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
+                                      reason: FieldValueInvalid
+                        recoveryWindow:
+                          type: string
+                          maxLength: 32
+                          default: 336h
+                          description: Every moment of this period stays recoverable from the second store. Older backups and binary logs are deleted there, including manual backups.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration in hours, such as 168h for 7 days
+                              reason: FieldValueInvalid
+                        serviceAccountAnnotations:
+                          type: object
+                          maxProperties: 64
+                          description: Annotations for NAME.backup-copy, the ServiceAccount of the copy Jobs. Its workload identity is used for each of the two stores that has no credentialsSecret.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 16384
                     archive:
                       type: object
                       description: The binary log archive.
@@ -5748,6 +5976,59 @@ spec:
                     since:
                       type: string
                       description: When the need arose (RFC 3339).
+                backupCopy:
+                  type: object
+                  required:
+                    - location
+                  description: The state of the second store.
+                  properties:
+                    location:
+                      type: string
+                      description: Identifies the second store and the timeline.
+                    copiedUntil:
+                      type: string
+                      description: It has the transactions that the first store had at this time (RFC 3339).
+                    recoverable:
+                      type: object
+                      required:
+                        - from
+                        - to
+                      description: The newest period of this timeline that it can restore to any moment.
+                      properties:
+                        from:
+                          type: string
+                          description: The earliest time (RFC 3339).
+                        to:
+                          type: string
+                          description: The latest time (RFC 3339).
+                    backup:
+                      type: string
+                      description: The ID of its newest usable backup.
+                    lastRun:
+                      type: object
+                      required:
+                        - startedAt
+                        - settings
+                      description: The last copy Job that has ended.
+                      properties:
+                        startedAt:
+                          type: string
+                          description: When the Job was created (RFC 3339).
+                        settings:
+                          type: string
+                          description: A digest of the settings that it used.
+                        backups:
+                          type: string
+                          description: A digest of the newest Backup at that time.
+                        request:
+                          type: string
+                          description: The value of the annotation radondb.com/copy-backups at that time.
+                        reason:
+                          type: string
+                          description: Machine-readable cause of its failure.
+                        message:
+                          type: string
+                          description: Why it failed, or a warning.
                 quorumLoss:
                   type: object
                   required:

@@ -111,7 +111,8 @@ function suspension(seen: Seen, step: Step): Verdict | null {
   const effect = sharesSecond
     ? 'does not use its second store, because spec.backup.copy.store'
     : 'takes no backups, because spec.backup.store';
-  if (!sharesSecond && (!spec.backup || backup)) return link ? [R.siteOfOriginal, link.trim()] : null;
+  if (!sharesSecond && (!spec.backup || backup))
+    return link ? [R.siteOfOriginal, link.trim()] : null;
   return [
     R.storeOfOriginal,
     `${link}This cluster is a copy and ${effect} may be in use by the original, and may have its later writes. If the original still exists, change the bucket or prefix. Only if it is gone and this cluster takes its place, run: ${commandOf(seen, step, 'replace')}`,

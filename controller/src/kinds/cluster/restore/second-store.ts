@@ -32,7 +32,11 @@ export function whyNotEmpty(
   const { settings, reason, message } = backupCopy?.lastRun ?? {};
   const start = 'spec.backup.store has nothing for this namespace and name';
   if (settings !== inspectionId(copy, uid))
-    return { phase: 'Restoring', reason: checking, message: `${start}. Checking the second store.` };
+    return {
+      phase: 'Restoring',
+      reason: checking,
+      message: `${start}. Checking the second store.`,
+    };
   if (reason === undefined) return null;
   if (reason !== notEmpty) {
     const problem = `${start}, and the second store cannot be read: ${message}`;
