@@ -12,7 +12,7 @@ import type { ArchiveIndex } from '../archiver/archive-index.ts';
 import { listSegments, markDamaged, openSegment } from '../archiver/catalog.ts';
 import type { Archive } from '../archiver/chain.ts';
 import { branchesOf } from '../archiver/forks.ts';
-import type { Marker, SegmentRef } from '../archiver/format.ts';
+import { ArchiveDamagedError, type Marker, type SegmentRef } from '../archiver/format.ts';
 import type { TimelineContent } from '../archiver/lineage.ts';
 import { type CountRange, inBatches, segmentsIn } from '../archiver/listing.ts';
 import { writeMarker } from '../archiver/markers.ts';
@@ -165,7 +165,11 @@ class Transfer {
 
   async #copyOne({ key, to, bytes }: SegmentRef, earlier: Promise<unknown>, signal: AbortSignal) {
     const { source, store, moved } = this.#pass;
-    const opened = await openSegment(source, key, { signal });
+    const opened = await openSegment(source, key, { signal }).catch((cause: unknown) => {
+      // An object in a cold storage class must not prevent the copy of the others.
+      if (codeOf(cause) !== 'STORE_DENIED') throw cause;
+      throw new ArchiveDamagedError(key, messageOf(cause), { cause });
+    });
     const { before, gtids } = opened.header;
     const fits = (): boolean => containsGtids(this.end, before);
     const isForked = this.#isForked;

@@ -7,7 +7,7 @@ import {
   dataObjectsOf,
   KEEPERS,
 } from '@radondb/api/backup';
-import { codeOf } from '@radondb/runtime';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { readBackup, type StoredBackup } from '../backups/catalog.ts';
 import { checked } from '../backups/codec.ts';
 import { inParallel } from '../backups/in-parallel.ts';
@@ -37,7 +37,7 @@ export async function copyBackup(pass: Pass, { manifest, verified }: StoredBacku
   };
   const rejection = `${DAMAGED_AT_SOURCE}-${Math.floor(jobTime(pass) / RETRY_MS)}`;
   if (sizes.has(rejection) && pass.isComplete !== true)
-    throw new BackupError('BackupDamaged', `Backup ${id} is damaged in the first store`);
+    throw new BackupError('BackupDamaged', `Backup ${id} is damaged or unreadable in the first store`);
   await add(BACKUP_FILES.started, asJson({ owner, startedAt }));
   await copyData(pass, manifest, sizes).catch(async (error: unknown) => {
     if (codeOf(error) === 'BackupDamaged') await add(rejection, new Uint8Array());
@@ -89,13 +89,19 @@ async function copyData(
   });
 }
 
-function readChecked(
+async function* readChecked(
   { source, timeline, signal }: Pass,
   { id }: BackupManifest,
   { file, storedBytes: bytes, sha256 }: DataObject,
 ): Chunks {
   const stored = source.get(backupFolder(timeline, id) + file, { signal });
-  return checked(stored, { bytes, sha256 }, `In the first store, ${file} of backup ${id}`);
+  try {
+    yield* checked(stored, { bytes, sha256 }, `In the first store, ${file} of backup ${id}`);
+  } catch (cause) {
+    // A backup in a cold storage class must not prevent the copy of the others.
+    if (codeOf(cause) !== 'STORE_DENIED') throw cause;
+    throw new BackupError('BackupDamaged', messageOf(cause), { cause });
+  }
 }
 
 /**

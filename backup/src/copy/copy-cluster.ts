@@ -34,7 +34,7 @@ export async function copyCluster(
   onInterim: (state: Assessment) => void = () => {},
 ): Promise<CopyOutcome> {
   const pass: Pass = { ...job, ...order, moved: { backups: 0, segments: 0, bytes: 0 } };
-  job.report({ phase: 'Comparing', message: 'Comparing the two stores' });
+  job.report({ phase: 'Copying', message: 'Comparing the two stores' });
   await requireTwoStores(pass);
   const current = await TimelineCopy.open(pass, true);
   const timelines = [...(await otherTimelines(pass, current)), current];

@@ -397,3 +397,14 @@ test('a pass over 14 days of archive costs as many requests as one over 7', asyn
   // The newest segments, of which there are up to 50 in each store, are not in the index.
   assert.ok(costs[1] <= costs[0] + 30 && costs[1] < 150, String(costs));
 });
+
+test('old objects in a cold storage class do not keep newer ones from being copied', async () => {
+  const { first, copy, backUp, backup, keys, restored } = aCluster();
+  backUp(14);
+  first.before = (method, key) => {
+    if (method === 'get' && [dataOf(backup), keys[1]].includes(key))
+      throw new StoreError('STORE_DENIED', 'cold');
+  };
+  const { problem, warnings } = await copy();
+  assert.deepEqual([problem, warnings.length, await restored()], [undefined, 2, '1-15']);
+});

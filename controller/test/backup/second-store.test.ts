@@ -23,8 +23,9 @@ const JOB = named('demo-backup-copy');
 const MINUTE_MS = 60_000;
 const { signal } = new AbortController();
 
-async function aCluster(backup = {}) {
+async function aCluster(t, backup = {}) {
   const world = await BackupWorld.start({ copy: COPY, ...backup });
+  t.after(() => world[Symbol.asyncDispose]());
   await world.put(SERVICE_ACCOUNTS, named('demo.backup-copy'), {});
   const cluster = () => world.read(MYSQL_CLUSTERS, named('demo'));
   const job = () => world.read(JOBS, JOB);
@@ -79,7 +80,7 @@ async function aCluster(backup = {}) {
   };
 }
 
-test('the second store changes nothing of the members, and its Job gets no key', async () => {
+test('the second store changes nothing of the members, and its Job gets no key', async (t) => {
   const objectsWith = (more) =>
     desiredObjects(aModel({ backup: { store: STORE, ...more } })).map(({ object }) => object);
   const objects = objectsWith({ copy: { ...COPY, serviceAccountAnnotations: { role: 'copier' } } });
@@ -87,7 +88,7 @@ test('the second store changes nothing of the members, and its Job gets no key',
   assert.deepEqual([metadata.name, metadata.annotations.role], ['demo.backup-copy', 'copier']);
   assert.deepEqual(objects, objectsWith({}));
   const encryption = { recipients: [`age1${'q'.repeat(58)}`], identitySecret: 'private' };
-  const { settle, job } = await aCluster({ encryption });
+  const { settle, job } = await aCluster(t, { encryption });
   await settle();
   const { serviceAccountName, volumes } = job().spec.template.spec;
   assert.equal(serviceAccountName, metadata.name);
@@ -97,8 +98,8 @@ test('the second store changes nothing of the members, and its Job gets no key',
   );
 });
 
-test('a Job runs at once, every three minutes, after a backup and on request', async () => {
-  const { world, settle, finish, task, patch, cluster } = await aCluster();
+test('a Job runs at once, every three minutes, after a backup and on request', async (t) => {
+  const { world, settle, finish, task, patch, cluster } = await aCluster(t);
   assert.equal((await settle()).reason, 'CopyPending');
   assert.deepEqual(
     [task().isComplete, task().windowMs, task().source],
@@ -129,25 +130,25 @@ test('a Job runs at once, every three minutes, after a backup and on request', a
   }
 });
 
-test('a failure and a delay are reported, and a long Job keeps the condition current', async () => {
-  const { world, settle, finish, setContainer, job } = await aCluster();
+test('a failure and a delay are reported, and a long Job keeps the condition current', async (t) => {
+  const { world, settle, finish, setContainer, job } = await aCluster(t);
   await settle();
   const { uid } = job().metadata;
   const failed = await finish({ failure: { reason: 'StoreFull', message: 'It is full' } });
   assert.deepEqual([failed.status, failed.reason, job().metadata.uid], ['False', 'StoreFull', uid]);
   world.nowMs += 3 * MINUTE_MS;
   await settle();
-  const progress = { phase: 'Copying', message: 'Copying backup B', bytesDone: 1, bytesTotal: 2 };
+  const progress = { phase: 'Copying', message: 'Copying backup B', bytesDone: 1024, bytesTotal: 2048 };
   world.progress = { ...progress, copy: { copiedUntil: world.now } };
   const running = await setContainer({ running: {} });
   assert.equal(running.status, 'True');
-  assert.match(running.message, /Copying backup B: 1 .* of 2/);
+  assert.match(running.message, /Copying backup B: 1.0 KiB of 2.0 KiB/);
   world.nowMs += 15 * MINUTE_MS;
   assert.equal((await settle()).reason, 'CopyBehind');
 });
 
-test('the result for one store says nothing about another, and its Job is stopped', async () => {
-  const { world, settle, finish, patch, job, cluster } = await aCluster();
+test('the result for one store says nothing about another, and its Job is stopped', async (t) => {
+  const { world, settle, finish, patch, job, cluster } = await aCluster(t);
   await settle();
   await finish();
   world.nowMs += 3 * MINUTE_MS;
@@ -161,8 +162,8 @@ test('the result for one store says nothing about another, and its Job is stoppe
   assert.deepEqual([job(), cluster().status], [undefined, { epoch: 1 }]);
 });
 
-test('a copy of the cluster, a paused one and an invalid spec start no Job', async () => {
-  const { settle, job, given, patch } = await aCluster();
+test('a copy of the cluster, a paused one and an invalid spec start no Job', async (t) => {
+  const { settle, job, given, patch } = await aCluster(t);
   const lists = { formerNamespaces: [], formerIds: [], stores: [], peers: [] };
   const separation = { ...lists, isCopy: true, isIndependent: true, replaces: false };
   for (const [config, message] of [
@@ -181,8 +182,8 @@ test('a copy of the cluster, a paused one and an invalid spec start no Job', asy
   assert.deepEqual([invalid.reason, job()], ['InvalidSpec', undefined]);
 });
 
-test('B9: an optional restore starts empty only if a Job finds this second store empty', async () => {
-  const { world, settle, finish, given, task, cluster } = await aCluster();
+test('B9: an optional restore starts empty only if a Job finds this second store empty', async (t) => {
+  const { world, settle, finish, given, task, cluster } = await aCluster(t);
   const reason = (copy = COPY) => whyNotEmpty(copy, cluster().metadata, cluster().status)?.reason;
   for (const [result, expected] of [
     [{ failure: { reason: 'StoreUnavailable', message: 'down' } }, 'SecondStoreUnreadable'],
