@@ -199,7 +199,6 @@ async function run() {
   assert.ok(restored.backup >= backup, `restored from ${restored.backup}`);
   for (const kind of ['myc', 'myu', 'myd']) await condition('Ready', kind);
   await sql(['CREATE TABLE IF NOT EXISTS shop.afterwards (n INT PRIMARY KEY)'], 'shop-mysql');
-  await annotate('radondb.com/copy-backups=afterwards');
   say((await condition('BackupCopied')).message);
 }
 

@@ -50,14 +50,13 @@ test('a cluster comes back from its second store, and never starts empty', { ski
     );
   const patch = (value) =>
     api((client, call) => client.patch(MYSQL_CLUSTERS, metadata, { type: 'merge', value }, call));
-  /** The command gives up on a stalled cluster, which keeps running. */
   async function up() {
     const started = demo.run('up', '--detach', '--timeout', '150s', '--file', file);
     for (const secret of secrets) {
       const create = () => api((client, call) => client.create(SECRETS, secret, call));
       await eventually('the Secret', create, { withinMs: 150_000, everyMs: 300, retry: true });
     }
-    await started;
+    return { started };
   }
   let last = {};
   const status = async () =>
@@ -69,7 +68,7 @@ test('a cluster comes back from its second store, and never starts empty', { ski
   const isCopied = ({ conditions }) =>
     conditions?.some((it) => it.type === 'BackupCopied' && it.status === 'True');
 
-  await up();
+  await (await up()).started;
   await until('an empty start', ({ restore }) => restore?.phase === 'Skipped');
   await demo.sql(`${BULK.create}; ${BULK.insert(0)}`);
   await demo.ok('backup', 'create', 'demo', '--no-verify');
@@ -87,12 +86,15 @@ test('a cluster comes back from its second store, and never starts empty', { ski
   await demo.ok('down');
   for (const path of (await readdir(demo.data)).map((name) => join(demo.data, name)))
     if (path !== boxLayout(demo.data).boxFile) await rm(path, { recursive: true });
-  await up();
+  const { started } = await up();
   await until('the refusal', ({ restore }) => restore?.reason === 'SecondStoreNotEmpty');
   const from = { cluster: { name: 'demo' }, store };
   await patch({ spec: { bootstrap: { restore: { optional: null, from } } } });
   await until('the restore', ({ restore }) => restore?.phase === 'Restored');
   assert.equal(last.restore.restored.backup, backup);
-  await until('the new timeline is copied', isCopied);
+  await started;
   assert.equal(await demo.sql(BULK.checksum), checksum);
+  assert.equal(isCopied(await status()), false);
+  await demo.ok('backup', 'create', 'demo', '--no-verify');
+  await until('the new timeline is copied', isCopied);
 });
