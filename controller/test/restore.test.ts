@@ -210,7 +210,7 @@ describe('spec.bootstrap.restore', () => {
       [first, {}, last].map((it, i) => [VOTERS[i], { member: VOTERS[i], ...empty, ...it }]),
     );
     const observation = {
-      cluster: { status },
+      cluster: { metadata, status },
       objects: new Map(),
       reports,
       nowMs,
@@ -259,6 +259,9 @@ describe('spec.bootstrap.restore', () => {
     const open = { state: 'primary', log: { phase: 'open', epoch: 2 } };
     const { phase, reason } = plan({ changes, last: open, status: { restore: cutting } }).status;
     assert.deepEqual([phase, reason], ['Skipped', 'StoreEmpty']);
+    const copied = { ...changes, backup: { ...changes.backup, copy: { store: {} } } };
+    const waiting = plan({ changes: copied, first }).status;
+    assert.deepEqual([waiting.reason, waiting.cutover], ['CheckingSecondStore', undefined]);
     const corrected = { ...changes, backup: { store: { volume: { claimName: 'right' } } } };
     assert.equal(plan({ changes: corrected, first }).actions[0].do, 'stage-restore');
   });
