@@ -12,6 +12,7 @@ import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { listSegments, readSpans } from '../archiver/catalog.ts';
 import type { Archive, Span, SpanSummary } from '../archiver/chain.ts';
+import type { SegmentRef } from '../archiver/format.ts';
 import { cutAt } from '../archiver/lineage.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
 import type { Store } from '../store/store.ts';
@@ -55,20 +56,43 @@ async function search<T extends FoundStatement | FoundChange>(
   // Two members can have archived the same transaction.
   const found = new Map<string, T>();
   const isRecent = (part: { lastCommitMs: number }): boolean => lastUsOf(part) >= sinceUs;
+  /** Of the oldest result, once there are enough. Nothing before it is read. */
+  let oldest = '';
+  let hasSkipped = false;
+  const skips = (part: { lastCommitMs: number }): boolean => {
+    const isTooOld = formatTimeUs(lastUsOf(part)) < oldest;
+    hasSkipped ||= isTooOld;
+    return isTooOld;
+  };
+  const add = (matches: readonly T[]): void => {
+    for (const it of matches) found.set(foundKey(it), it);
+    if (matches.length > 0) oldest = byTime(found).at(-limit)?.time ?? '';
+  };
   const searchSpan = async ({ segments, gtids, isInherited }: Span): Promise<void> => {
     // The parent's transactions after the fork point are not part of this timeline.
     const isWanted = ({ time, gtid }: T): boolean =>
       time >= since && time <= until && (!isInherited || containsGtids(gtids, parseGtidSet(gtid)));
-    for await (const opened of openSegments(store, segments.filter(isRecent), options)) {
-      for (const it of await searchSegment(opened)) if (isWanted(it)) found.set(foundKey(it), it);
-      if (opened.segment.lastCommitMs * 1_000 > untilUs) break;
+    // A segment that was merged since the listing also has the parts before it.
+    let searchedFrom = Infinity;
+    const read = async (segment: SegmentRef): Promise<void> => {
+      for await (const opened of openSegments(store, [segment], options)) {
+        add((await searchSegment(opened)).filter(isWanted));
+        searchedFrom = opened.segment.from;
+      }
+    };
+    for (const segment of segmentsUntil(segments.filter(isRecent), untilUs)) {
+      if (segment.from >= searchedFrom || skips(segment)) continue;
+      await read(segment).catch((error: unknown) => {
+        if (!DAMAGE.includes(codeOf(error))) throw error;
+        problems.push(messageOf(error));
+      });
     }
   };
   let resumeUs: number | undefined;
   let hasSearched = false;
   let queue = spansUntil(archive.spans, untilUs).filter(isRecent);
   for (let span = queue.shift(); span !== undefined; span = queue.shift()) {
-    if (found.size > limit) break;
+    if (skips(span)) break;
     if (hasSearched && performance.now() >= pauseMs && lastUsOf(span) < untilUs) {
       resumeUs = lastUsOf(span);
       break;
@@ -80,19 +104,24 @@ async function search<T extends FoundStatement | FoundChange>(
       continue;
     }
     hasSearched = true;
-    try {
-      await searchSpan(span);
-    } catch (error) {
-      if (!DAMAGE.includes(codeOf(error))) throw error;
-      problems.push(messageOf(error));
-    }
+    await searchSpan(span);
   }
   return {
-    found: [...found.values()].toSorted((a, b) => a.time.localeCompare(b.time)).slice(-limit),
-    isLimited: found.size > limit,
+    found: byTime(found).slice(-limit),
+    isLimited: hasSkipped || found.size > limit,
     problems: [...new Set(problems)].slice(0, MOST_PROBLEMS),
     ...(resumeUs !== undefined && { resumeUs }),
   };
+}
+
+function byTime<T extends { time: string }>(found: ReadonlyMap<string, T>): T[] {
+  return [...found.values()].toSorted((a, b) => a.time.localeCompare(b.time));
+}
+
+/** Newest first, from the first one that ends too late. */
+function segmentsUntil(segments: readonly SegmentRef[], untilUs: number): readonly SegmentRef[] {
+  const edge = segments.findIndex(({ lastCommitMs }) => lastCommitMs * 1_000 > untilUs);
+  return (edge < 0 ? segments : segments.slice(0, edge + 1)).toReversed();
 }
 
 /** The spans that a summary stands for. */

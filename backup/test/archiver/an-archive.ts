@@ -30,14 +30,15 @@ export function aFolder(t) {
 export const aStore = (t) => new VolumeStore(aFolder(t), '');
 
 /** The bytes of a row transaction. Its rows are filled with the low byte of its number. */
-export function aTransaction(number, rowBytes = 90) {
+export function aTransaction(number, rowBytes = 90, commitMs = commitMsOf(number), ddl = '') {
   const gtid = Buffer.alloc(49);
   gtid.write(UUID.replaceAll('-', ''), 1, 'hex');
   gtid.writeBigUInt64LE(BigInt(number), 17);
   gtid.writeUInt32LE(number, 34);
   const time = Buffer.alloc(8);
-  time.writeBigUInt64LE(BigInt(commitMsOf(number)) * 1_000n);
+  time.writeBigUInt64LE(BigInt(commitMs) * 1_000n);
   time.copy(gtid, 42, 0, 7);
+  if (ddl !== '') return new LogBuilder().event(33, gtid).query(ddl).bytes.subarray(4);
   const rows = Buffer.alloc(rowBytes, number);
   return new LogBuilder().event(33, gtid).query('BEGIN').event(30, rows).xid().bytes.subarray(4);
 }

@@ -39,7 +39,7 @@ export async function find(
   else terminal.err(`${printable(nothingFound(query, timeline))}\n`);
   if (isLimited) {
     const ways = query.table === undefined ? '--until' : '--min-rows, --until';
-    terminal.err(`There are earlier matches: use ${ways} or a larger --limit.\n`);
+    terminal.err(`There may be earlier matches: use ${ways} or a larger --limit.\n`);
   }
   if (problems.length > 0)
     throw new NotDoneError(

@@ -1,6 +1,7 @@
 /** Searches a large archive in several requests, each of which continues further back in time. */
 
 import { MemberError } from '@radondb/agent-client';
+import { formatTimeUs } from '@radondb/api';
 import {
   type FindAnswer,
   type FindRequest,
@@ -25,8 +26,9 @@ export async function searchInPages(
   onPage: (answer: FindAnswer) => void,
 ): Promise<FindAnswer> {
   let all: FindAnswer | undefined;
+  let { limit } = query;
   for (let searchMs = SEARCH_MS.first; ; searchMs = Math.min(2 * searchMs, SEARCH_MS.most)) {
-    const rest = { ...query, searchMs, ...(all?.resumeUs && { untilUs: all.resumeUs }) };
+    const rest = { ...query, limit, searchMs, ...(all?.resumeUs && { untilUs: all.resumeUs }) };
     const page = await ask(rest, all?.timeline).catch((error: unknown) => {
       throw query.table !== undefined && lacksMatch(error) ? tooOld() : error;
     });
@@ -34,8 +36,15 @@ export async function searchInPages(
     all = all === undefined ? page : joined(all, page, query.limit);
     const { resumeUs, ...answer } = all;
     if (resumeUs === undefined || answer.isLimited) return answer;
+    limit = query.limit - countAfter(answer, resumeUs);
+    if (limit === 0) return { ...answer, isLimited: true };
     onPage(all);
   }
+}
+
+/** No later page can displace or repeat these matches. */
+function countAfter({ changes, statements }: FindAnswer, resumeUs: number): number {
+  return (changes ?? statements).filter(({ time }) => time > formatTimeUs(resumeUs)).length;
 }
 
 /** An agent of 0.1.0 refuses a request without `match`. */
