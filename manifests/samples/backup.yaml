@@ -10,6 +10,7 @@ metadata:
 spec:
   replicas: 3
   backup:
+    recoveryWindow: 336h
     store:
       s3:
         bucket: example-mysql-backups

@@ -33,6 +33,17 @@ RadonDBBackupFailed:
     series:
       radondb_backup_failed{demo}: 1 1 1 0 0 0 0
     fires: []
+RadonDBBackupRetentionFailed:
+  - when: the archive keeps growing
+    at: 61m
+    series:
+      radondb_backup_retention_failed{demo}: 1
+    fires: ["{demo}"]
+  - when: the next run had no problem
+    at: 61m
+    series:
+      radondb_backup_retention_failed{demo}: 1+0x30 0+0x31
+    fires: []
 RadonDBBackupVerificationFailed:
   - when: the newest verification failed
     at: 6m

@@ -178,6 +178,7 @@ const resultSchema = Type.Object({
       deleted: Type.Array(text),
       /** Why something could not be deleted. It does not fail the task. */
       problem: Type.Optional(failureSchema),
+      warning: Type.Optional(text),
     }),
   ),
 });

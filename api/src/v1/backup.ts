@@ -162,6 +162,9 @@ const statusSchema = Type.Object(
             description: 'IDs of the backups that were deleted.',
           }),
           problem: optionalText('Why something could not be deleted or recorded.'),
+          warning: optionalText(
+            'Set if the object lock of the bucket is shorter than the recovery window needs.',
+          ),
           at: optionalText('When it started.'),
           digest: optionalText('Identifies the spec and the policy that it recorded in the store.'),
         },

@@ -45,6 +45,8 @@ export interface RetentionPlan {
   readonly schedules: Records['retention']['schedules'] | null;
   /** Why nothing is deleted. */
   readonly suspended?: string;
+  /** Why more of the archive is kept than the policy asks for. */
+  readonly growth?: string | undefined;
 }
 
 /** Unusable backups count for nothing, and are left for the user to examine. */
@@ -73,7 +75,7 @@ export function planRetention(input: RetentionInput): RetentionPlan {
     }
   }
   const rules = schedules.length > 0 ? schedules : [defaultRule()];
-  const windowMs = policy.windowMs ?? Math.max(...rules.map(({ forMs }) => forMs));
+  const windowMs = windowMsOf({ ...policy, schedules: [...schedules] });
   const isWithin = (forMs: number) => (it: StoredBackup) => timeOf(it) > nowMs - forMs;
   const isHeld = ({ heldUntilMs }: { heldUntilMs: number }): boolean => heldUntilMs > nowMs;
   const good = backups.filter(isGood);
@@ -130,7 +132,25 @@ export function planRetention(input: RetentionInput): RetentionPlan {
     covered: keepsArchive ? null : sets.reduce((a, b) => intersectGtids(a, b)),
     coversWindow,
     schedules,
+    growth: describeGrowth(policy, good.slice(0, -Math.max(2, last)), { verified, start }),
   };
+}
+
+export function windowMsOf({ windowMs, schedules }: RetentionPolicy): number {
+  const rules = schedules.length > 0 ? schedules : [defaultRule()];
+  return windowMs ?? Math.max(...rules.map(({ forMs }) => forMs));
+}
+
+/** @param older without those that `keep.last` keeps, or whose successor may yet be verified */
+function describeGrowth(
+  { windowMs }: RetentionPolicy,
+  older: readonly StoredBackup[],
+  { verified, start }: Record<'verified' | 'start', StoredBackup | undefined>,
+): string | undefined {
+  if (windowMs !== undefined || verified === undefined || start === undefined) return undefined;
+  if (!older.includes(verified) || timeOf(verified) >= timeOf(start)) return undefined;
+  const { id, consistentAt } = verified.manifest;
+  return `The archive keeps growing: it is kept from ${consistentAt}, because no backup after ${id} has been verified. Set spec.backup.recoveryWindow, or verify the backups`;
 }
 
 function successorsAmong(

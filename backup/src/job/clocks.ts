@@ -34,6 +34,17 @@ export function agreedTime({ job, controller = job, store = job }: Clocks): numb
   return earliest < job - AGREE_WITHIN_MS ? earliest : job;
 }
 
+/**
+ * The date of a backup. With too early a date, a restore would pass its target, and retention would
+ * delete the backup early. The controller's clock is inexact, so it only rules out gross errors.
+ */
+export function backupTime(job: Pick<Job, 'now' | 'controllerNow'>, donorMs: number): number {
+  const times = [jobTime(job), donorMs];
+  const controllerMs = job.controllerNow?.() ?? Infinity;
+  const plausible = times.filter((ms) => Math.abs(ms - controllerMs) <= REPORTED_BEYOND_MS);
+  return Math.max(...(plausible.length > 0 ? plausible : times));
+}
+
 /** Undefined unless one of the clocks is certainly wrong. */
 export function describeSkew({ job, controller, store }: Clocks): string | undefined {
   const times = [job, controller ?? job, store ?? job];

@@ -43,19 +43,26 @@ export interface CloneOrder {
   readonly maxBytesPerSecond?: number | undefined;
 }
 
-/** Resolves to the donor's settings. @throws BackupError CloneFailed or VolumeTooSmall */
-export async function cloneDonor(job: Job, order: CloneOrder): Promise<Record<string, string>> {
+/**
+ * Resolves to the donor's settings, and to its time at the end of the clone.
+ * @throws BackupError CloneFailed or VolumeTooSmall
+ */
+export async function cloneDonor(
+  job: Job,
+  order: CloneOrder,
+): Promise<{ settings: Record<string, string>; donorMs: number }> {
   const { place, donor } = order;
   const donorSql = await sessionsOf(donor);
   const folder = join(place.directory, 'scratch');
   try {
     const settings = await readSettings(donorSql, job.signal);
+    const offsetMs = (await readTime(donorSql, job.signal)) - performance.now();
     const scratch = { folder, settings, signal: job.signal, args: SCRATCH_ARGS };
     await initializeServer(place, scratch);
     await withPrivateServer(place, { ...scratch, args: [...SCRATCH_ARGS, PLUGINS] }, ({ sql }) =>
       cloneWhenFree(job, order, { sql, donorSql }),
     );
-    return settings;
+    return { settings, donorMs: offsetMs + performance.now() };
   } catch (cause) {
     job.signal.throwIfAborted();
     if (cause instanceof BackupError) throw cause;
@@ -98,6 +105,14 @@ async function readSettings(sql: Sessions, signal: AbortSignal): Promise<Record<
   );
   const entries = Object.entries(only(rows, what));
   return Object.fromEntries(entries.map(([name, value]) => [name, String(value ?? '')]));
+}
+
+async function readTime(sql: Sessions, signal: AbortSignal): Promise<number> {
+  const what = 'read the clock of the donor';
+  const rows = await sql.use({ what, deadlineMs: QUERY_MS, signal }, (session) =>
+    session.rows('SELECT @@SESSION.timestamp AS seconds'),
+  );
+  return Number(only(rows, what)['seconds']) * 1_000;
 }
 
 async function cloneWhenFree(job: Job, order: CloneOrder, connections: Connections): Promise<void> {

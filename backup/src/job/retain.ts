@@ -22,6 +22,7 @@ import { keeperFinder, planRetention } from '../backups/retention-plan.ts';
 import { hasSnapshots } from '../backups/snapshots.ts';
 import { BackupError } from '../errors.ts';
 import { describeFork } from '../restore/branches.ts';
+import { describeShortLock } from './check-lock.ts';
 import { checkSuccessors } from './check-successors.ts';
 import { agreedTime, describeSkew, jobTime, readClocks } from './clocks.ts';
 import { removeBackup, removeTimeline } from './delete-backup.ts';
@@ -80,8 +81,10 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
     await attempt(() =>
       writeRecord(store, timeline, ['cluster', { spec, recipients }], { signal }),
     );
+  const warning = await describeShortLock(job, upkeep);
   return {
     deleted: [...deleted].slice(-MAX_DELETIONS),
+    ...(warning && { warning }),
     ...(errors.length > 0 && { problem: failureOf(errors[0]) }),
   };
 }
@@ -142,7 +145,8 @@ async function apply(
   if (covered !== null) await attempt(() => prune(job, covered));
   await attempt(record);
   await attempt(() => markKeepers(job, policy));
-  if (suspended !== undefined) throw new Error(suspended);
+  const problem = suspended ?? plan.growth;
+  if (problem !== undefined) throw new Error(problem);
 }
 
 async function prune({ store, timeline, signal }: Job, covered: GtidSet): Promise<void> {

@@ -14,6 +14,7 @@ import { encrypterFor } from '../backups/encryption.ts';
 import { BackupError } from '../errors.ts';
 import { readObject } from '../store/store.ts';
 import { awaitDonor } from './await-donor.ts';
+import { backupTime } from './clocks.ts';
 import { cloneDonor } from './clone-donor.ts';
 import { removeBackup } from './delete-backup.ts';
 import { mayContinue } from './failure.ts';
@@ -117,8 +118,14 @@ async function takeCopy(
   job.report({ phase: 'Waiting', message: 'Asking the primary for a donor' });
   const donor = await awaitDonor(job, source);
   job.report({ phase: 'Cloning', message: `Cloning ${donor.member}` });
-  const settings = await cloneDonor(job, { place, source, donor, folder, maxBytesPerSecond });
-  const consistentAt = new Date().toISOString();
+  const { settings, donorMs } = await cloneDonor(job, {
+    place,
+    source,
+    donor,
+    folder,
+    maxBytesPerSecond,
+  });
+  const consistentAt = new Date(backupTime(job, donorMs)).toISOString();
   job.report({ phase: 'Preparing', message: 'Recovering the clone' });
   const { gtids, version } = await prepareCopy(place, { folder, settings, signal });
   return {

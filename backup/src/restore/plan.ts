@@ -6,6 +6,7 @@ import {
   containsGtids,
   countGtids,
   EMPTY_GTIDS,
+  type GtidSet,
   isEmptyGtids,
   parseGtidSet,
   subtractGtids,
@@ -13,6 +14,7 @@ import {
 import { type Chain, followArchive, isContinued, type Span } from '../archiver/chain.ts';
 import { startMsOf, type TimelineContent } from '../archiver/lineage.ts';
 import { chooseBranch } from './branches.ts';
+import { describeEarlyCut, findCut, lastCommitWithin } from './commit-times.ts';
 import { RestoreError } from './errors.ts';
 
 export type { TimelineContent };
@@ -37,7 +39,8 @@ export function planRestore(timeline: TimelineContent, point: RestorePoint): Res
   const chain = chainFrom(content, backup);
   const recoverableUntilMs = Math.max(Date.parse(backup.consistentAt), chain.completeUntilMs ?? 0);
   const until = new Date(recoverableUntilMs).toISOString();
-  const spans = spansUpTo(chain, point, recoverableUntilMs);
+  const base = parseGtidSet(backup.gtids);
+  const spans = spansUpTo(chain, base, point, recoverableUntilMs);
   if (spans === null) throw unreachable(content, chain, point, until);
   const skipped = (content.failed ?? []).filter(
     ({ manifest }) =>
@@ -50,6 +53,7 @@ export function planRestore(timeline: TimelineContent, point: RestorePoint): Res
     throw new RestoreError('BackupDamaged', `${describeFailed(lost)}. ${advice}`);
   }
   const warnings = [
+    ...(point.kind === 'time' ? describeEarlyCut(chain.spans, base, point.unixUs / 1_000) : []),
     ...ofFork,
     ...skipped.map(describeFailed),
     ...content.damaged,
@@ -90,7 +94,9 @@ export function chooseBackup(content: TimelineContent, point: RestorePoint): Bac
   const earlier = backups.filter((it) => precedes(content, it, point));
   const leadsThere = ({ gtids }: BackupManifest): boolean =>
     point.kind === 'backup-end' || isContinued(parseGtidSet(gtids), content.archive);
-  const backup = earlier.findLast(leadsThere) ?? earlier.at(-1);
+  const fits = (it: BackupManifest): boolean =>
+    point.kind !== 'time' || earliestMsOf(content, it) * 1_000 <= point.unixUs;
+  const backup = earlier.findLast((it) => leadsThere(it) && fits(it)) ?? earlier.findLast(fits);
   if (backup !== undefined) return backup;
   const problems = [...content.damaged, ...failed.map(describeFailed)];
   const [oldest] = point.kind === 'backup-end' ? [] : backups;
@@ -106,11 +112,22 @@ export function chooseBackup(content: TimelineContent, point: RestorePoint): Bac
 }
 
 function startOf(content: TimelineContent, backup: BackupManifest): string {
-  return new Date(startMsOf(content, backup)).toISOString();
+  return new Date(earliestMsOf(content, backup)).toISOString();
+}
+
+/** A target is a time of the primary's clock, and another clock has dated the backup. */
+function earliestMsOf(content: TimelineContent, backup: BackupManifest): number {
+  const lastCommitMs = lastCommitWithin(parseGtidSet(backup.gtids), content.archive);
+  return Math.max(startMsOf(content, backup), lastCommitMs);
 }
 
 /** Null if the chain does not reach the point. */
-function spansUpTo(chain: Chain, point: RestorePoint, untilMs: number): readonly Span[] | null {
+function spansUpTo(
+  chain: Chain,
+  base: GtidSet,
+  point: RestorePoint,
+  untilMs: number,
+): readonly Span[] | null {
   const { spans } = chain;
   switch (point.kind) {
     case 'backup-end':
@@ -125,9 +142,8 @@ function spansUpTo(chain: Chain, point: RestorePoint, untilMs: number): readonly
     }
     case 'time': {
       const targetMs = Math.floor(point.unixUs / 1_000);
-      const isLater = ({ lastCommitMs }: { lastCommitMs: number }) => lastCommitMs > targetMs;
-      const index = spans.findIndex((it) => it.isInherited !== true && it.segments.some(isLater));
-      if (index >= 0) return spans.slice(0, index + 1);
+      const cut = findCut(spans, base, targetMs);
+      if (cut !== undefined) return spans.slice(0, cut.index + 1);
       return targetMs <= untilMs ? spans : null;
     }
   }

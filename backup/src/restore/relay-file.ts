@@ -13,6 +13,7 @@ import { binlogHead, type ScannedTransaction } from '@radondb/mysql/binlog';
 import type { Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
 import type { Store } from '../store/store.ts';
+import { describeMissedTime } from './commit-times.ts';
 
 const COPY_BYTES = 1024 ** 2;
 
@@ -27,6 +28,8 @@ export interface RelayFile {
   readonly firstCommitUs: number;
   /** Nothing may be replayed after this file. */
   readonly reachesPoint: boolean;
+  /** Why the file does not end at the time that was asked for. */
+  readonly warning?: string | undefined;
 }
 
 export interface RelayFileOptions extends OpenOptions {
@@ -79,7 +82,10 @@ export async function writeRelayFile(
       firstCommitUs = Math.min(firstCommitUs, commitUs);
     }
     gtids = unionGtids(gtids, added.build());
-    if (reachesPoint) return { path, gtids, statements, lastCommitUs, firstCommitUs, reachesPoint };
+    if (reachesPoint) {
+      const warning = describeMissedTime(wanted, unionGtids(applied, gtids), point);
+      return { path, gtids, statements, lastCommitUs, firstCommitUs, reachesPoint, warning };
+    }
     // The later segments are what the parent timeline wrote after the fork.
     if (span.isInherited && containsGtids(unionGtids(applied, gtids), span.gtids)) break;
   }

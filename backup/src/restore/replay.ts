@@ -45,6 +45,8 @@ export interface Replayed {
   readonly transactions: number;
   /** In Unix microseconds; 0 if nothing was replayed. */
   readonly lastCommitUs: number;
+  /** See `RelayFile`. */
+  readonly warning?: string | undefined;
 }
 
 /**
@@ -66,6 +68,7 @@ export async function replaySpans(
   const passed = options.base === undefined ? [] : passedSpans(spans, executed);
   let gtids = passed.reduce((all, span) => unionGtids(all, span.gtids), start);
   let lastCommitUs = 0;
+  let warning: string | undefined;
   let bytesDone = storedBytesOf(passed);
   let applying = Promise.resolve();
   const apply = async (span: Span, file: RelayFile): Promise<void> => {
@@ -97,6 +100,7 @@ export async function replaySpans(
       });
       gtids = unionGtids(gtids, file.gtids);
       lastCommitUs = Math.max(lastCommitUs, file.lastCommitUs);
+      warning = file.warning;
       if (!file.reachesPoint) requireComplete(span, gtids);
       await applying;
       applying = apply(span, file);
@@ -110,7 +114,7 @@ export async function replaySpans(
     throw failed.signal.reason;
   }
   await removeReplayChannel(server);
-  return { gtids, transactions: countGtids(gtids) - countGtids(start), lastCommitUs };
+  return { gtids, transactions: countGtids(gtids) - countGtids(start), lastCommitUs, warning };
 }
 
 export function storedBytesOf(spans: readonly Span[]): number {

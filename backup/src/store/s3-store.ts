@@ -9,6 +9,7 @@ import {
   CreateMultipartUploadCommand,
   DeleteObjectCommand,
   GetObjectCommand,
+  GetObjectLockConfigurationCommand,
   HeadObjectCommand,
   ListMultipartUploadsCommand,
   ListObjectsCommand,
@@ -184,6 +185,16 @@ class S3Store implements Store {
     for (const upload of Uploads) {
       if (upload.Key === Key) await this.#abortUpload(key, upload.UploadId, call);
     }
+  }
+
+  /** The permission is optional, and many compatible stores lack the request. */
+  async lockDays({ signal }: StoreCall): Promise<number | undefined> {
+    const command = new GetObjectLockConfigurationCommand({ Bucket: this.#bucket });
+    const answer = await this.#client
+      .send(command, signal && { abortSignal: signal })
+      .catch(() => null);
+    const { Days, Years = 0 } = answer?.ObjectLockConfiguration?.Rule?.DefaultRetention ?? {};
+    return Days || Years * 365 || undefined;
   }
 
   close(): void {

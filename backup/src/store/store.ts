@@ -29,6 +29,10 @@ export interface Store {
   readonly description: string;
   /** A `delete` frees no space, because the bucket keeps old versions or soft-deleted objects. */
   readonly keepsVersions?: boolean;
+  /** See `StoreOptions`. */
+  readonly asOf?: string;
+  /** For how long the bucket locks new objects. Undefined if it does not, or does not tell. */
+  lockDays?(call: StoreCall): Promise<number | undefined>;
   /**
    * The object appears whole and durable, or not at all. A chunk may be reused as soon as the next
    * one is requested.
@@ -51,6 +55,8 @@ export interface Store {
 }
 
 export interface StoreOptions {
+  /** Shows a versioned S3 bucket as it was at this time (RFC 3339), and refuses changes. */
+  readonly asOf?: string | undefined;
   /**
    * How long a request to a bucket is repeated during an outage or a rotation of the credentials, once
    * another request has succeeded. Without it, a request is tried three times within a second.

@@ -3,10 +3,12 @@ import { test } from 'node:test';
 import { backupFolder } from '@radondb/api/backup';
 import { listBackups } from '../../src/backups/catalog.ts';
 import { readRecords, writeRecord } from '../../src/backups/records.ts';
+import { backupTime } from '../../src/job/clocks.ts';
 import { retain } from '../../src/job/retain.ts';
 import { StoreError } from '../../src/store/store.ts';
 import { gtids, TIMELINE } from '../archiver/an-archive.ts';
 import { MemoryStore } from '../archiver/memory-store.ts';
+import { idOf } from './a-backup.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.parse('2031-05-01T12:00:00Z');
@@ -74,4 +76,33 @@ test('a record from a fast clock does not hide later ones in a store that refuse
   t.mock.timers.reset();
   await write(2);
   assert.deepEqual(await readRecords(store, TIMELINE, ['checks']), { checks: { untilMs: 2 } });
+});
+
+test('B8: an archive that grows behind the only verified backup is reported', async () => {
+  const verify = ({ store }, day) => {
+    const record = { formatVersion: 1, verifiedAt: new Date(), gtids: '', tables: 1 };
+    store.set(
+      `${backupFolder(TIMELINE, idOf(day))}verified.json`,
+      Buffer.from(JSON.stringify(record)),
+    );
+  };
+  const job = aJob({});
+  verify(job, 1);
+  assert.match((await retain(job, { policy })).problem?.message, /keeps growing.*recoveryWindow/);
+  assert.equal(await kept(job), 16);
+  assert.equal(
+    (await retain(job, { policy: { ...policy, windowMs: 14 * DAY_MS } })).problem,
+    undefined,
+  );
+  verify(job, 19);
+  const brief = { ...policy, schedules: [{ name: 'daily', last: 1, forMs: 0 }] };
+  assert.equal((await retain(job, { policy: brief })).problem, undefined);
+});
+
+test('one wrong clock does not misdate a backup', () => {
+  for (const days of [-30, -0.001, 30]) {
+    for (const name of ['job', 'controller'])
+      assert.equal(backupTime(aJob({ [name]: days }), NOW_MS), NOW_MS);
+    assert.equal(backupTime(aJob({}), NOW_MS + days * DAY_MS), NOW_MS);
+  }
 });

@@ -209,6 +209,7 @@ export class TableRestore {
       const advice = 'The scratch cluster could not be restored';
       const { restored } = await untilRestored(call, name, advice);
       terminal.err(`${name}: Restored up to ${restored?.time}.\n`);
+      for (const warning of restored?.warnings ?? []) this.#warn(warning);
       const isMoving = spec.bootstrap?.restore?.to?.end === 'archive';
       this.#retry = isMoving ? `with --to-time ${restored?.time}` : 'to the same point';
     });

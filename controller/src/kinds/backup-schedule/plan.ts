@@ -19,6 +19,8 @@ import {
 } from '../backup/source-cluster.ts';
 import { type StoredBackup, taskOf } from '../stored-backups.ts';
 
+const MINUTE_MS = 60_000;
+
 export interface ScheduleObservation {
   readonly nowMs: number;
   readonly schedule: KubeObject;
@@ -63,16 +65,39 @@ export function planSchedule(seen: ScheduleObservation): SchedulePlan {
   const nextMs = nextRunMs(spec, nowMs);
   const next = nextMs === null ? {} : { nextScheduleTime: new Date(nextMs).toISOString() };
   // However many times were missed, only the last of them is due.
-  const dueMs = lastRunMs(spec, Date.parse(before.lastScheduleTime ?? creationTimestamp), nowMs);
+  const dueMs = lastRunMs(spec, handledUntilMs(before, creationTimestamp, nowMs), nowMs);
   const running = own.findLast(isRunning);
   if (dueMs === null) return { status: statusOf(verdictOf(own, next.nextScheduleTime), next) };
-  const backup = backupAt(schedule, dueMs);
+  const backup = newBackupAt(schedule, dueMs, own);
   if (running !== undefined && running.metadata.name !== backup.name) {
     const message = `A backup is due, but the Backup ${running.metadata.name} has not finished.`;
     return { status: statusOf({ state: 'waiting', reason: R.queued, message }, next) };
   }
   const last = { lastScheduleTime: new Date(dueMs).toISOString(), lastBackup: backup.name };
   return { backup, status: statusOf(verdictOf(own, next.nextScheduleTime), { ...last, ...next }) };
+}
+
+/** A time in the future was recorded by a wrong clock, and must not silence the schedule. */
+function handledUntilMs(
+  { lastScheduleTime }: BackupScheduleStatus,
+  createdAt: string,
+  nowMs: number,
+): number {
+  const lastMs = Date.parse(lastScheduleTime ?? '');
+  return lastMs <= nowMs + MINUTE_MS ? lastMs : Date.parse(createdAt);
+}
+
+/** A clock that was ahead may have used the name, before the Backups of earlier times. */
+function newBackupAt(
+  schedule: BackupSchedule,
+  dueMs: number,
+  own: readonly StoredBackup[],
+): NonNullable<SchedulePlan['backup']> {
+  const backup = backupAt(schedule, dueMs);
+  const index = own.findIndex(({ metadata }) => metadata.name === backup.name);
+  const isTaken =
+    index >= 0 && own.slice(index).some(({ metadata }) => metadata.name < backup.name);
+  return isTaken ? backupAt(schedule, dueMs + MINUTE_MS) : backup;
 }
 
 function isRunning(backup: StoredBackup): boolean {

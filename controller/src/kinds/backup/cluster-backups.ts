@@ -23,6 +23,7 @@ import {
 } from './protection.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { type BackupDeps, FIELD_MANAGER } from './reconcile.ts';
+import { retentionProblems } from './retention-applied.ts';
 import { expiredSnapshots } from './snapshot-plan.ts';
 import { isStandby, readSourceCluster } from './source-cluster.ts';
 
@@ -49,8 +50,8 @@ export class ClusterBackups {
     const { condition, ...proof } = cluster.spec.backup.proveRecovery
       ? proofStatus(cluster.spec.backup, current, before, now())
       : { condition: undefined };
-    const added = [draft, ...(condition ? [condition] : [])].map((it) =>
-      stamped(it, before?.conditions, metadata.generation, now()),
+    const added = [draft, ...retentionProblems(current), ...(condition ? [condition] : [])].map(
+      (it) => stamped(it, before?.conditions, metadata.generation, now()),
     );
     return { ...status, ...proof, conditions: [...(status.conditions ?? []), ...added] };
   }

@@ -10,6 +10,7 @@ import { backupsOf, clusterKeyOf, isSnapshot, type StoredBackup } from '../store
 import { isFailure } from './outcome.ts';
 import { openFailure, proofDeadlineMs } from './proof-status.ts';
 import { currentBackups, inCurrentTimeline, maxAgeMs, newestUsable } from './protection.ts';
+import { retentionProblems } from './retention-applied.ts';
 import { isStandby, readSourceCluster } from './source-cluster.ts';
 
 const METRICS = {
@@ -20,6 +21,10 @@ const METRICS = {
   maxAge: ['radondb_backup_max_age_seconds', 'The value of spec.backup.maxAge.'],
   size: ['radondb_backup_last_size_bytes', 'Stored size of the newest usable backup.'],
   duration: ['radondb_backup_last_duration_seconds', 'How long the newest usable backup took.'],
+  retention: [
+    'radondb_backup_retention_failed',
+    '1 while the condition RetentionApplied is False.',
+  ],
   failed: ['radondb_backup_failed', '1 if the last finished backup failed.'],
   unverified: [
     'radondb_backup_verification_failed',
@@ -115,6 +120,7 @@ function valuesOf(caches: Caches, key: string): Values | null {
     maxAge: maxAgeMs(cluster.spec.backup) / 1_000,
     size: newest?.storedBytes ?? 0,
     duration: seconds(newest?.completedAt) - seconds(newest?.startedAt),
+    retention: retentionProblems(current).length,
     failed: Number(methods.some((of) => of.findLast((it) => it?.completedAt)?.failure)),
     unverified: Number(outcomes.some((it) => isFailure(it) || it === 'Incomplete')),
   };

@@ -125,12 +125,16 @@ function retained(
   const done = {
     deleted: retention?.deleted ?? run.deleted,
     ...(problem && { problem: problem.message }),
+    ...(retention?.warning && { warning: retention.warning }),
   };
   // Without a digest, retention runs again soon.
   const recorded = retention !== undefined && digest !== undefined && { digest };
   return {
     status: { ...status, retention: { ...run, ...done, ...recorded } },
-    events: problem ? [warning(E.retentionFailed, problem.message)] : [],
+    events: [
+      ...(problem ? [warning(E.retentionFailed, problem.message)] : []),
+      ...(done.warning ? [warning(E.lockTooShort, done.warning)] : []),
+    ],
   };
 }
 

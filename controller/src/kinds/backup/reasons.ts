@@ -6,6 +6,7 @@ export const BACKUP_CONDITIONS = Object.freeze({
   /** Of a Backup. */
   verified: 'Verified',
   /** Of a MysqlCluster. */
+  retentionApplied: 'RetentionApplied',
   backupRecent: 'BackupRecent',
   recoveryProven: RECOVERY_PROVEN,
 });
@@ -57,6 +58,7 @@ export const BACKUP_EVENT_REASONS = Object.freeze({
   proofFailed: BACKUP_REASONS.proofFailed,
   proofIncomplete: BACKUP_REASONS.proofIncomplete,
   proofYielded: 'ProofYielded',
+  lockTooShort: 'LockTooShort',
   retentionFailed: 'RetentionFailed',
   volumeLeftBehind: 'VolumeLeftBehind',
 });

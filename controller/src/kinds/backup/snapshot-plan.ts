@@ -146,6 +146,11 @@ export function expiredSnapshots(
       spec.reclaimPolicy === 'Delete' &&
       metadata.deletionTimestamp === undefined,
   );
+  // B8: the clock of the API server, which has dated the newest Backup, must agree.
+  const agreedMs = Math.min(
+    nowMs,
+    Date.parse(backups.at(-1)?.metadata.creationTimestamp ?? '') || nowMs,
+  );
   const nameOf = ({ metadata }: StoredBackup) => metadata.labels?.[SCHEDULE_LABEL];
   return [...new Set(stored.map(nameOf))].flatMap((name) => {
     const own = stored.filter((it) => nameOf(it) === name);
@@ -159,7 +164,7 @@ export function expiredSnapshots(
       good.findLast((it) => isSameLineage(it.status?.timeline ?? '', status?.timeline ?? '')),
     );
     const kept = new Set([...own.slice(-keep.last), ...good.slice(-keep.last), ...ofEachHistory]);
-    const sinceMs = nowMs - parseDurationMs(keep.for);
+    const sinceMs = agreedMs - parseDurationMs(keep.for);
     return own.filter((it) => !kept.has(it) && Date.parse(it.status?.consistentAt ?? '') < sinceMs);
   });
 }
