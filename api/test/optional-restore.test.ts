@@ -26,6 +26,7 @@ test("an optional restore reads only the cluster's own backups", () => {
   assert.deepEqual(check({ ...own, identitySecret: 'key' }), []);
   for (const from of [
     { cluster: { name: 'demo', namespace: 'other' } },
+    { ...own, asOf: '2026-03-14T09:30:00Z' },
     { ...own, store: backup.store },
   ])
     assert.deepEqual(check(from), ['spec.bootstrap.restore.optional']);

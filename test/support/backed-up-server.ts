@@ -11,13 +11,16 @@ import { NEVER, openMysqldSandbox } from './mysqld-sandbox.ts';
 
 const USE = { what: 'test', deadlineMs: 300_000, signal: NEVER };
 
-export async function openBackedUpServer(installation, { recipients = [], myCnf = [] } = {}) {
+export async function openBackedUpServer(
+  installation,
+  { recipients = [], myCnf = [], store: given = null } = {},
+) {
   const sandbox = await openMysqldSandbox(installation, { myCnf });
   const [member] = await sandbox.cluster(['demo-0']);
   const folder = () => mkdtemp(join(sandbox.directory, 'x'));
   const { mysqld } = member.config;
   const place = { directory: await folder(), mysqld, serverArgs: mysqld.serverArgs };
-  const store = new VolumeStore(await folder(), '');
+  const store = given ?? new VolumeStore(await folder(), '');
   const timeline = { namespace: 'shop', name: 'demo', clusterId: 'c1' };
   const job = { store, timeline, signal: NEVER, report: () => {} };
   const executed = async () => (await member.server.sql.content()).executed;

@@ -8,9 +8,15 @@ import { restoredSchema, restoreProgressSchema } from '../v1/restore-status.ts';
 import { amount, count, flag, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
+const storeSchema = Type.Unsafe<BackupStoreSpec>({ type: 'object' });
+
 /** It carries the contents of Secrets, so that no pod has to restart to mount them. */
 const sourceSchema = Type.Object({
-  store: Type.Unsafe<BackupStoreSpec>({ type: 'object' }),
+  store: storeSchema,
+  /** With this, `store` is empty, so that an agent of 0.4.0 fails instead of reading the present. */
+  past: Type.Optional(Type.Object({ store: storeSchema, asOf: text })),
+  /** Added to a failure, and to the warnings of a restore to the end of the archive. */
+  otherStores: Type.Optional(text),
   credentials: Type.Optional(Type.Record(text, text)),
   ca: Type.Optional(text),
   /** The text of an age identity file. */

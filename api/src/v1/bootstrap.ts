@@ -68,7 +68,7 @@ export const OPTIONAL_RESTORE = Object.freeze({
     'cannot be combined with to: it restores to the end of the archive',
   ),
   source: optionalRule(
-    `!has(${FROM}) || has(${FROM}.cluster) && ${FROM}.cluster.name == self.metadata.name && !has(${FROM}.cluster.__namespace__) && !has(${FROM}.store) && !has(${FROM}.backup)`,
+    `!has(${FROM}) || has(${FROM}.cluster) && ${FROM}.cluster.name == self.metadata.name && !has(${FROM}.cluster.__namespace__) && !has(${FROM}.store) && !has(${FROM}.backup) && !has(${FROM}.asOf)`,
     "restores only the cluster's own backups: omit from, or set only cluster.name (to the name of this cluster), timeline and identitySecret in it",
   ),
 });

@@ -76,6 +76,15 @@ export const restoreFromSchema = Type.Object(
           'The store to read. Defaults to the store of the source cluster if that exists in this namespace, and otherwise to the store of the restored cluster.',
       }),
     ),
+    asOf: Type.Optional(
+      Type.String({
+        maxLength: 40,
+        pattern: TIME_PATTERN,
+        description:
+          'Reads a versioned S3 bucket as it was at this time (RFC 3339), before its objects were deleted or overwritten.',
+        'x-radondb-message': RESTORE_MESSAGES.time,
+      }),
+    ),
     timeline: Type.Optional(
       timelineIdSchema(
         'The timeline to read. Defaults to the newest one that can contain the target.',

@@ -59,7 +59,8 @@ export const checkBootstrap: ProblemRule = ({ metadata, spec }) => {
   }
   const isOwn =
     from === undefined ||
-    (isSame(from.cluster, { name: metadata.name }) && (from.store ?? from.backup) === undefined);
+    (isSame(from.cluster, { name: metadata.name }) &&
+      (from.store ?? from.backup ?? from.asOf) === undefined);
   const broken = [
     ...(spec.backup === undefined || spec.sites !== undefined ? [OPTIONAL_RESTORE.store] : []),
     ...(to === undefined ? [] : [OPTIONAL_RESTORE.target]),
@@ -102,7 +103,9 @@ function checkSourceAndTarget(
   if (to.time !== undefined && parseTimeUs(to.time) === null)
     invalid('to.time', 'is not a date and time that exists');
   if (from === undefined) return problems;
-  const { cluster, backupRef, store, timeline, backup } = from;
+  const { cluster, backupRef, store, timeline, backup, asOf } = from;
+  if (asOf !== undefined && parseTimeUs(asOf) === null)
+    invalid('from.asOf', 'is not a date and time that exists');
   if ((cluster === undefined) === (backupRef === undefined))
     invalid('from', RESTORE_MESSAGES.oneSource);
   if (backupRef !== undefined && (store ?? timeline ?? backup) !== undefined)

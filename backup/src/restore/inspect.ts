@@ -28,12 +28,13 @@ export interface SourceAccess {
 }
 
 export async function withSource<T>(
-  { store: settings, credentials, ca, identity }: RestoreSource,
+  { store: settings, past, credentials, ca, identity }: RestoreSource,
   { volumeDir, patienceMs = 0 }: SourceAccess,
   work: (store: Store, identities: readonly string[]) => Promise<T>,
 ): Promise<T> {
   const identities = identity === undefined ? [] : await parseIdentities(identity);
-  const store = await openStore(settings, { credentials, ca, volumeDir }, { patienceMs });
+  const options = { patienceMs, asOf: past?.asOf };
+  const store = await openStore(past?.store ?? settings, { credentials, ca, volumeDir }, options);
   try {
     return await work(store, identities);
   } finally {

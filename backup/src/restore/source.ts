@@ -18,10 +18,12 @@ import { chooseBackup, describeFailed, planRestore, type RestorePlan } from './p
 import { storedBytesOf } from './replay.ts';
 import { chooseTimeline, describeUnrelated, lineageOf } from './timelines.ts';
 
-export type Selector = Omit<RestoreSource, 'store' | 'credentials' | 'ca' | 'identity'>;
+export type Selector = Omit<RestoreSource, 'store' | 'past' | 'credentials' | 'ca' | 'identity'>;
 
 /** How much more of the archive is read when a plan turns out to need it. */
 const MARGIN_FACTOR = 8;
+
+type PlanOptions = ReaderOptions & { readonly failed?: ReadonlyMap<string, string> };
 
 interface Choice {
   readonly content: TimelineContent;
@@ -36,8 +38,37 @@ export async function readPlan(
   store: Store,
   selector: Selector,
   point: RestorePoint,
-  call: ReaderOptions & { readonly failed?: ReadonlyMap<string, string> } = {},
+  call: PlanOptions = {},
 ): Promise<RestorePlan> {
+  const { asOf } = store;
+  const past = asOf ? [`The bucket is read as it was at ${asOf}, without later uploads.`] : [];
+  const others = selector.otherStores ? [selector.otherStores] : [];
+  try {
+    const plan = await planInStore(store, selector, point, call);
+    const warnings = [...past, ...(point.kind === 'archive-end' ? others : []), ...plan.warnings];
+    return { ...plan, warnings };
+  } catch (error) {
+    if (!(error instanceof RestoreError)) throw error;
+    throw withSentences(error, [...past, ...others]);
+  }
+}
+
+function withSentences(
+  { code, message }: RestoreError,
+  sentences: readonly string[],
+): RestoreError {
+  return new RestoreError(code, [`${message}.`, ...sentences].join(' ').slice(0, -1));
+}
+
+async function planInStore(
+  store: Store,
+  selector: Selector,
+  point: RestorePoint,
+  call: PlanOptions,
+): Promise<RestorePlan> {
+  // The commands that are printed for a fork must read the same versions.
+  const withAsOf = (text: string): string =>
+    store.asOf ? text.replaceAll(' --into ', ` --as-of ${store.asOf} --into `) : text;
   const reader = new TimelineReader(store, call);
   const { content, warnings } = await choose({ store, reader, call }, selector, point);
   const timeline = {
@@ -47,10 +78,10 @@ export async function readPlan(
   };
   try {
     const plan = await planFromSegments(reader, timeline, withFailed(content, call.failed), point);
-    return { ...plan, warnings: [...warnings, ...plan.warnings] };
+    return { ...plan, warnings: [...warnings, ...plan.warnings.map(withAsOf)] };
   } catch (error) {
-    if (!(error instanceof RestoreError) || warnings.length === 0) throw error;
-    throw new RestoreError(error.code, `${error.message}. ${warnings.join(' ').slice(0, -1)}`);
+    if (!(error instanceof RestoreError)) throw error;
+    throw withSentences(new RestoreError(error.code, withAsOf(error.message)), warnings);
   }
 }
 
@@ -69,7 +100,7 @@ async function planFromSegments(
     const { archive } = await reader.joined(timeline, { after });
     return planRestore({ ...content, archive }, point);
   }
-  const after = parseGtidSet(chooseBackup(content, point).gtids);
+  let after = parseGtidSet(chooseBackup(content, point).gtids);
   const isEnd = ({ gtids, lastCommitMs }: Span): boolean =>
     point.kind === 'time'
       ? lastCommitMs * 1_000 > point.unixUs
@@ -82,6 +113,8 @@ async function planFromSegments(
       // The segments can show a fork that an older index does not.
       if (branchesOf({ ...content, archive }).length > 0)
         return await planFromSegments(reader, timeline, { ...content, archive }, point);
+      // They can also show that the backup is later than the target.
+      after = intersectGtids(after, parseGtidSet(plan.backup.gtids));
       margin *= MARGIN_FACTOR;
     } catch (error) {
       if (isCompared || !['ArchiveDamaged', 'BackupDamaged'].includes(codeOf(error))) throw error;

@@ -12,6 +12,15 @@ export async function openStore(
   access: StoreAccess,
   options: StoreOptions = {},
 ): Promise<Store> {
+  const { asOf } = options;
+  if (asOf !== undefined) {
+    if (settings.s3 === undefined) {
+      const problem = `Cannot read the store as of ${asOf}: that needs a versioned S3 bucket`;
+      throw new StoreError('STORE_MISCONFIGURED', problem);
+    }
+    const { openPastS3Store } = await import('./s3-past-store.ts');
+    return await openPastS3Store(settings.s3, access, { ...options, asOf });
+  }
   if (settings.s3 !== undefined) {
     const { openS3Store } = await import('./s3-store.ts');
     return await openS3Store(settings.s3, access, options);

@@ -18,6 +18,7 @@ const REGION: Cause = ['STORE_MISCONFIGURED', 'the bucket is in another region']
 const LOCKED: Cause = ['STORE_DENIED', 'a retention lock protects the object'];
 const CAUSES: Readonly<Record<string, Cause>> = {
   NoSuchKey: NO_OBJECT,
+  NoSuchVersion: NO_OBJECT,
   NoSuchBucket: NO_BUCKET,
   PermanentRedirect: REGION,
   AuthorizationHeaderMalformed: REGION,

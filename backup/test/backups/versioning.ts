@@ -1,8 +1,12 @@
-import { PutBucketVersioningCommand, S3Client } from '@aws-sdk/client-s3';
+import { S3 } from '@aws-sdk/client-s3';
 
 /** @param minio from `startMinio` */
-export async function enableVersioning({ endpoint, credentials, bucket }) {
-  const s3 = new S3Client({ endpoint, credentials, region: 'us-east-1', forcePathStyle: true });
-  const input = { Bucket: bucket, VersioningConfiguration: { Status: 'Enabled' } };
-  await s3.send(new PutBucketVersioningCommand(input)).finally(() => s3.destroy());
+export function s3Of({ endpoint, credentials }) {
+  return new S3({ endpoint, credentials, region: 'us-east-1', forcePathStyle: true });
+}
+
+export async function enableVersioning(minio) {
+  const s3 = s3Of(minio);
+  const input = { Bucket: minio.bucket, VersioningConfiguration: { Status: 'Enabled' } };
+  await s3.putBucketVersioning(input).finally(() => s3.destroy());
 }

@@ -12,7 +12,7 @@ import { withAccess } from '../kube/with-access.ts';
 import { STATUS_FORMATS } from '../output/status-format.ts';
 import type { StoreOptions } from '../store/open.ts';
 import { toYaml } from '../yaml-documents.ts';
-import { findCommand } from './restore.ts';
+import { asOfOption, findCommand } from './restore.ts';
 
 const WAIT_MS = 24 * 3_600_000;
 
@@ -41,6 +41,7 @@ function listCommand(context: Context): Command {
   return withStoreOptions(new Command('list'), 'list the timelines and backups in this store')
     .description('List the backups of a cluster, of all clusters in the namespace, or in a store')
     .argument('[name]', 'name of the cluster')
+    .addOption(asOfOption())
     .addOption(new Option('-o, --output <format>', 'output format').choices(STATUS_FORMATS))
     .action(async (name: string | undefined, { output }: { output?: string }, command: Command) => {
       const { terminal } = context;
@@ -113,6 +114,7 @@ function storeOptionsOf(command: Command): StoreOptions | null {
   >();
   const { store } = given;
   if (store === undefined) {
+    if (given.asOf !== undefined) throw new UsageError('--as-of needs --store s3://BUCKET/PREFIX');
     if (given.endpoint === undefined && given.region === undefined && given.pathStyle) return null;
     throw new UsageError('--endpoint, --region and --no-path-style need --store');
   }

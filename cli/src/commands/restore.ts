@@ -78,6 +78,7 @@ export function restoreCommand(context: Context): Command {
       oneOf(TARGETS, '--to-end', 'replay the whole archive (the default without --backup)'),
       new Option('--backup <backup>', 'start from this Backup or backup ID').conflicts('timeline'),
       ...sourceOptions(),
+      asOfOption(),
       new Option('--ignore-conflicts', 'ignore missing and duplicate rows during the replay'),
       new Option('--replicas <count>', 'members of the new cluster')
         .argParser(between(1, 7))
@@ -178,6 +179,11 @@ function subjectOf({ match, table, minRows }: FindOptions): Omit<Query, 'limit'>
   if (match.trim() === '' || match.length > 1_000)
     throw new UsageError('--match must have 1 to 1000 characters');
   return { match };
+}
+
+export function asOfOption(): Option {
+  const description = 'read a versioned S3 bucket as it was at this time';
+  return new Option('--as-of <time>', description).argParser(parseTime);
 }
 
 function sourceOptions(): readonly Option[] {

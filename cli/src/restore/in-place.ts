@@ -7,8 +7,9 @@ import { RESTORES } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { FIELD_MANAGER, mergePatch } from '../kube/field-manager.ts';
+import { mergePatch } from '../kube/field-manager.ts';
 import { listAll } from '../kube/list-all.ts';
+import { createRestoring } from './create.ts';
 import { type Call, follow } from './follow.ts';
 
 export async function restoreInPlace(
@@ -16,17 +17,18 @@ export async function restoreInPlace(
   { metadata, status }: MysqlCluster,
   wanted: Pick<Restore['spec'], 'from' | 'to' | 'ignoreConflicts'>,
 ): Promise<string> {
-  const { client, namespace, command, place } = call.access;
+  const { namespace, command, place } = call.access;
   const { name: cluster } = metadata;
   const clusterId = status?.clusterId;
   if (clusterId === undefined) throw new NotDoneError(`${cluster} has not been started yet`);
   const name = `${cluster}-${timeInName(new Date())}`;
   const spec = { clusterRef: { name: cluster }, clusterId, ...wanted };
-  await client.create(
-    RESTORES,
-    { apiVersion: API_VERSION, kind: RESTORE_KIND, metadata: { name, namespace }, spec },
-    { ...call.access.call, fieldManager: FIELD_MANAGER },
-  );
+  await createRestoring(call.access, RESTORES, {
+    apiVersion: API_VERSION,
+    kind: RESTORE_KIND,
+    metadata: { name, namespace },
+    spec,
+  });
   const next = (option: string): string => `${command} restore ${cluster} ${option}${place}`;
   return [
     await untilSettled(call, name),

@@ -12,6 +12,7 @@ import { isBackupId } from '@radondb/api/backup';
 import type { RestoreFrom, RestoreTo } from '@radondb/api/v1';
 import { NotFoundError } from '@radondb/box';
 import {
+  describeOtherStores,
   type ResolvedSource,
   resolveSource,
   SourceError,
@@ -31,6 +32,7 @@ export interface SourceOptions {
   /** The name of a Backup, or the ID of a backup. */
   readonly backup?: string;
   readonly timeline?: string;
+  readonly asOf?: string;
   readonly identitySecret?: string;
 }
 
@@ -50,7 +52,7 @@ export async function findSource(
   name: string,
   options: SourceOptions & { readonly localFolder: string },
 ): Promise<Source> {
-  const { backup, timeline, identitySecret, localFolder } = options;
+  const { backup, timeline, asOf, identitySecret, localFolder } = options;
   const cluster = await getIfExists(access, MYSQL_CLUSTERS, name);
   const isObject = backup !== undefined && !isBackupId(backup);
   const object = isObject ? await getIfExists(access, BACKUPS, backup) : undefined;
@@ -64,6 +66,7 @@ export async function findSource(
           ...(timeline && { timeline }),
           ...(backup && { backup }),
         }),
+    ...(asOf && { asOf }),
     ...(identitySecret && { identitySecret }),
   };
   const target = { metadata: { name, namespace: access.namespace }, spec: {} };
@@ -90,11 +93,20 @@ export async function planOf(
 ): Promise<PlanRestoreAnswer> {
   const { namespace } = source.access;
   const query = { to, ...(newCluster && { into: { namespace, name: newCluster } }) };
-  const plan = await ask(source, {
+  const { cluster, resolved } = source;
+  // The plan itself needs no right to list Backups.
+  const backups = await listBackups(source.access).catch(() => []);
+  const others = describeOtherStores(resolved, to, { cluster, backups }, source.access);
+  const answer = await ask(source, {
     agent: (members, target, it, call) =>
       members.planRestore(target, { source: it, ...query }, call),
     local: ({ inspectPlan }, it, access) => inspectPlan({ source: it, ...query }, access),
+  }).catch((error: unknown) => {
+    if (others !== '' && error instanceof Error) error.message += `. ${others.slice(0, -1)}`;
+    throw error;
   });
+  const mayEndEarly = others !== '' && to.end === 'archive';
+  const plan = mayEndEarly ? { ...answer, warnings: [others, ...(answer.warnings ?? [])] } : answer;
   if (!hasForeignHistory(source.cluster?.status)) return plan;
   const warning = `The store has a history that ${source.resolved.name} does not continue. This restore reads only the store, so it can lack what the cluster has written since the fork.`;
   return { ...plan, warnings: [warning, ...(plan.warnings ?? [])] };
@@ -144,8 +156,8 @@ async function ask<Answer>(from: Source, question: Question<Answer>): Promise<An
   const { namespace, call } = access;
   const source = await withSecrets(resolved, access.client, { namespace, signal: call.signal });
   const target = await memberOf(from);
-  if (target === null && access.isBox) {
-    const isLocal = source.store.volume?.claimName === LOCAL_STORE_CLAIM;
+  const isLocal = source.store.volume?.claimName === LOCAL_STORE_CLAIM;
+  if (target === null && access.isBox && (isLocal || source.store.volume === undefined)) {
     const local = { volumeDir: isLocal ? from.localFolder : undefined, signal: call.signal };
     return await question.local(await import('@radondb/backup/restore'), source, local);
   }
@@ -174,7 +186,10 @@ async function askStore<Answer>(
 }
 
 /** A replica if there is one, because reading the archive takes processor time. */
-async function memberOf({ access, cluster }: Source): Promise<MemberTarget | null> {
+async function memberOf({ access, cluster, resolved }: Source): Promise<MemberTarget | null> {
+  // Members mount only the volume of their current store.
+  const claim = resolved.store.volume?.claimName;
+  if (claim !== undefined && claim !== cluster?.spec.backup?.store.volume?.claimName) return null;
   const members = cluster?.status?.members?.filter(({ state }) => state !== 'unreachable') ?? [];
   const member = (members.find(({ role }) => role !== 'primary') ?? members[0])?.name;
   if (cluster === null || member === undefined) return null;

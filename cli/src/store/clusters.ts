@@ -31,5 +31,6 @@ export async function clustersIn(store: Store, filter: ClusterFilter): Promise<C
 /** Such as `s3://bucket for the cluster demo in namespace shop`. */
 export function describePlace(store: Store, { namespace, name }: ClusterFilter): string {
   const cluster = name === undefined ? '' : ` for the cluster ${name}`;
-  return `${store.description}${cluster}${namespace === undefined ? '' : ` in namespace ${namespace}`}`;
+  const asOf = store.asOf === undefined ? '' : ` as of ${store.asOf}`;
+  return `${store.description}${asOf}${cluster}${namespace === undefined ? '' : ` in namespace ${namespace}`}`;
 }

@@ -13,6 +13,7 @@ import { NotDoneError, UsageError } from '../exit-codes.ts';
 export interface StoreOptions {
   readonly store: string;
   readonly endpoint?: string;
+  readonly asOf?: string;
   readonly region?: string;
   readonly pathStyle: boolean;
   readonly namespace?: string;
@@ -39,7 +40,7 @@ export async function withStore<T>(
   const [settings, access] = await placeOf(options, env);
   let store: Store | undefined;
   try {
-    store = await openStore(settings, access);
+    store = await openStore(settings, access, { asOf: options.asOf });
     return await work(store);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

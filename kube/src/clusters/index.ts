@@ -1,2 +1,3 @@
 export * from './objects.ts';
+export * from './other-stores.ts';
 export * from './restore-source.ts';

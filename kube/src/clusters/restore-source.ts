@@ -14,7 +14,8 @@ import type { KubeReader } from '../ports.ts';
 import { BACKUPS, MYSQL_CLUSTERS, SECRETS } from '../resources.ts';
 
 /** A source that refers to Secrets by name, without their contents. */
-export type ResolvedSource = Omit<RestoreSource, 'credentials' | 'ca' | 'identity'> & {
+export type ResolvedSource = Omit<RestoreSource, 'past' | 'credentials' | 'ca' | 'identity'> & {
+  readonly asOf?: string;
   readonly identitySecret?: string;
 };
 
@@ -71,6 +72,7 @@ export function resolveSource(
     ...(timeline && { timeline }),
     ...(upToTimeline && { upToTimeline }),
     ...(id && { backup: id }),
+    ...(from.asOf && { asOf: from.asOf }),
     ...(identitySecret && { identitySecret }),
   });
 }
@@ -84,8 +86,9 @@ function unlessForked(
   if (clusterId === undefined || source.timeline || !hasForeignHistory(cluster?.status))
     return source;
   const timeline = { namespace, name, clusterId };
+  const asOf = source.asOf ? ` --as-of ${source.asOf}` : '';
   return new SourceError(
-    `The history of ${name} has forked: the store has transactions that the cluster never executed, and lacks its latest ones. To restore the stored history, run "${restoreCommand(timeline)}". To back up the data that the cluster has now, run "${separateCommand(timeline, 'new-timeline')}"`,
+    `The history of ${name} has forked: the store has transactions that the cluster never executed, and lacks its latest ones. To restore the stored history, run "${restoreCommand(timeline)}${asOf}". To back up the data that the cluster has now, run "${separateCommand(timeline, 'new-timeline')}"`,
     'HistoryForked',
   );
 }
@@ -98,7 +101,7 @@ function whyUnusable(backup: Backup | undefined): string {
 
 /** @throws SourceError if a Secret does not exist */
 export async function withSecrets(
-  { identitySecret, ...source }: ResolvedSource,
+  { identitySecret, asOf, ...source }: ResolvedSource,
   client: Pick<KubeReader, 'get'>,
   { namespace, signal }: { readonly namespace: string; readonly signal: AbortSignal },
 ): Promise<RestoreSource> {
@@ -121,6 +124,7 @@ export async function withSecrets(
   const keys = await read(identitySecret);
   return {
     ...source,
+    ...(asOf && { store: {}, past: { store: source.store, asOf } }),
     ...(credentials && { credentials }),
     ...(ca && { ca }),
     ...(keys && { identity: Object.values(keys).join('\n') }),

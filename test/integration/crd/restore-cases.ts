@@ -36,6 +36,7 @@ function sharedCases(kind: Kind, field: string, specOf: (fields: Spec) => Spec):
     ],
     ['from.cluster.name', { from: { cluster: { name: 'a/b' } } }, 'must be a DNS label'],
     ['from.cluster.namespace', elsewhere('A'), 'must be the name of a namespace'],
+    ['from.asOf', { from: { ...FROM, asOf: 'yesterday' } }, 'with a time zone'],
     ['from.timeline', { from: { ...FROM, timeline: '../c' } }, 'must be the ID of a timeline'],
     ['from.backup', { from: { ...FROM, backup: 'latest' } }, 'must be a backup ID'],
     badS3('bucket', 'must be a bucket name'),

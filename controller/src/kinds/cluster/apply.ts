@@ -50,7 +50,7 @@ const SETTINGS_FAILED = { reason: EVENT_REASONS.settingsFailed, action: 'Configu
 const SET_SITES_MS = 2_000;
 
 export interface ApplyDeps {
-  readonly client: KubeWriter & Pick<KubeReader, 'get'>;
+  readonly client: KubeWriter & Pick<KubeReader, 'get' | 'list'>;
   readonly members: MemberClient;
   readonly record: (event: PlannedEvent) => void;
   readonly now: () => string;
