@@ -536,6 +536,9 @@ spec:
                     problem:
                       type: string
                       description: Why something could not be deleted or recorded.
+                    warning:
+                      type: string
+                      description: Set if the object lock of the bucket is shorter than the recovery window needs.
                     at:
                       type: string
                       description: When it started.

@@ -376,6 +376,14 @@ spec:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
                                   reason: FieldValueInvalid
+                    asOf:
+                      type: string
+                      maxLength: 40
+                      description: Reads a versioned S3 bucket as it was at this time (RFC 3339), before its objects were deleted or overwritten.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
+                          message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
+                          reason: FieldValueInvalid
                     timeline:
                       type: string
                       maxLength: 63

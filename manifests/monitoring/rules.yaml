@@ -209,6 +209,15 @@ spec:
             summary: The last backup of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} failed
             description: The status of the Backup names the cause.
             runbook: docs/runbook/backup.md#radondbbackupfailed
+        - alert: RadonDBBackupRetentionFailed
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_retention_failed) == 1
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: The store of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} may keep more than its retention policy allows
+            description: The condition RetentionApplied of the cluster names the cause.
+            runbook: docs/runbook/backup.md#radondbbackupretentionfailed
         - alert: RadonDBBackupVerificationFailed
           expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_verification_failed) == 1
           for: 5m

@@ -82,7 +82,7 @@ spec:
               message: "cannot be combined with to: it restores to the end of the archive"
               reason: FieldValueForbidden
               fieldPath: .spec.bootstrap.restore.optional
-            - rule: "!(has(self.spec) && has(self.spec.bootstrap) && has(self.spec.bootstrap.restore) && has(self.spec.bootstrap.restore.optional) && self.spec.bootstrap.restore.optional) || !has(self.spec.bootstrap.restore.from) || has(self.spec.bootstrap.restore.from.cluster) && self.spec.bootstrap.restore.from.cluster.name == self.metadata.name && !has(self.spec.bootstrap.restore.from.cluster.__namespace__) && !has(self.spec.bootstrap.restore.from.store) && !has(self.spec.bootstrap.restore.from.backup)"
+            - rule: "!(has(self.spec) && has(self.spec.bootstrap) && has(self.spec.bootstrap.restore) && has(self.spec.bootstrap.restore.optional) && self.spec.bootstrap.restore.optional) || !has(self.spec.bootstrap.restore.from) || has(self.spec.bootstrap.restore.from.cluster) && self.spec.bootstrap.restore.from.cluster.name == self.metadata.name && !has(self.spec.bootstrap.restore.from.cluster.__namespace__) && !has(self.spec.bootstrap.restore.from.store) && !has(self.spec.bootstrap.restore.from.backup) && !has(self.spec.bootstrap.restore.from.asOf)"
               message: "restores only the cluster's own backups: omit from, or set only cluster.name (to the name of this cluster), timeline and identitySecret in it"
               reason: FieldValueForbidden
               fieldPath: .spec.bootstrap.restore.optional
@@ -3011,6 +3011,14 @@ spec:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
                                           reason: FieldValueInvalid
+                            asOf:
+                              type: string
+                              maxLength: 40
+                              description: Reads a versioned S3 bucket as it was at this time (RFC 3339), before its objects were deleted or overwritten.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
+                                  message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
+                                  reason: FieldValueInvalid
                             timeline:
                               type: string
                               maxLength: 63
@@ -7875,6 +7883,9 @@ spec:
                     problem:
                       type: string
                       description: Why something could not be deleted or recorded.
+                    warning:
+                      type: string
+                      description: Set if the object lock of the bucket is shorter than the recovery window needs.
                     at:
                       type: string
                       description: When it started.
@@ -8561,6 +8572,14 @@ spec:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
                                   reason: FieldValueInvalid
+                    asOf:
+                      type: string
+                      maxLength: 40
+                      description: Reads a versioned S3 bucket as it was at this time (RFC 3339), before its objects were deleted or overwritten.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
+                          message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
+                          reason: FieldValueInvalid
                     timeline:
                       type: string
                       maxLength: 63
