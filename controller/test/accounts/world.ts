@@ -71,6 +71,11 @@ export class World implements AsyncDisposable {
     this.#api = api;
   }
 
+  /** From now on, the API server dates new objects by `nowMs`. */
+  shareClock(): void {
+    this.#api.server.state.now = () => new Date(this.nowMs).toISOString();
+  }
+
   static async open(spec: object = {}): Promise<World> {
     const world = new World(await aFakeApi());
     await world.put(NAMESPACES, { name: 'shop' }, {}, { team: 'a' });

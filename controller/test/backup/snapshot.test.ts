@@ -325,6 +325,7 @@ describe('a Backup with spec.snapshot', () => {
       ...SNAPSHOT,
       keep: { last: 1, for: '90m' },
     });
+    world.shareClock();
     const all = [1, 2, 3, 4].map((hour) => `s-20260101-0${hour}00`);
     for (const name of all) {
       await after(world, 60 * MINUTE);

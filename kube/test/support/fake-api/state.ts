@@ -45,6 +45,8 @@ const WITH_STATUS = new Set([
 type Draft = Record<string, unknown> & { metadata: Record<string, unknown> };
 
 export class FakeApiState {
+  /** Dates new objects. */
+  now = (): string => '2026-01-01T00:00:00Z';
   readonly #collections = new Map<string, Map<string, KubeObject>>();
   /** Uid → manager → what it applied. */
   readonly #applied = new Map<string, Map<string, unknown>>();
@@ -116,7 +118,7 @@ export class FakeApiState {
     draft.metadata['name'] = name;
     if (request.namespace !== '') draft.metadata['namespace'] = request.namespace;
     draft.metadata['uid'] = randomUUID();
-    draft.metadata['creationTimestamp'] = '2026-01-01T00:00:00Z';
+    draft.metadata['creationTimestamp'] = this.now();
     draft.metadata['generation'] = 1;
     if (WITH_STATUS.has(request.plural)) delete draft['status'];
     if (isDryRun(request)) return finish(draft, this.#version);
