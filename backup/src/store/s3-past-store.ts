@@ -4,6 +4,7 @@ import {
   GetBucketVersioningCommand,
   GetObjectCommand,
   ListObjectVersionsCommand,
+  type ListObjectVersionsOutput,
   type ListObjectVersionsRequest,
   type S3Client,
 } from '@aws-sdk/client-s3';
@@ -12,7 +13,7 @@ import { download } from './download.ts';
 import { IDLE_TIMEOUT_MS, Repeater } from './repeater.ts';
 import { createS3Client } from './s3-client.ts';
 import { s3Failure } from './s3-errors.ts';
-import { currentAt, timeOf, type VersionPage } from './s3-versions.ts';
+import { currentAt, timeOf } from './s3-versions.ts';
 import {
   asFolder,
   type Chunks,
@@ -72,7 +73,7 @@ class PastS3Store implements Store {
         const input = { ...object, Range: from?.offset ? `bytes=${from.offset}-` : undefined };
         const { Body, ContentLength } = await this.#request(
           what,
-          'GetObjectVersion',
+          's3:GetObjectVersion',
           call,
           (http) => this.#client.send(new GetObjectCommand(input), http),
         );
@@ -145,9 +146,9 @@ class PastS3Store implements Store {
 
   async *#pages(
     start: string,
-    from: Pick<ListObjectVersionsRequest, 'KeyMarker' | 'Delimiter'>,
+    from: { readonly KeyMarker?: string; readonly Delimiter?: string },
     call: StoreCall,
-  ): AsyncIterable<VersionPage> {
+  ): AsyncIterable<ListObjectVersionsOutput> {
     await this.#requireVersioning(call);
     const what = `list the versions in ${this.description}/${start}`;
     let input: ListObjectVersionsRequest = {
@@ -156,7 +157,7 @@ class PastS3Store implements Store {
       ...from,
     };
     for (;;) {
-      const page = await this.#request(what, 'ListBucketVersions', call, (http) =>
+      const page = await this.#request(what, 's3:ListBucketVersions', call, (http) =>
         this.#client.send(new ListObjectVersionsCommand(input), http),
       );
       yield page;
@@ -180,7 +181,7 @@ class PastS3Store implements Store {
   async #requireVersioning(call: StoreCall): Promise<void> {
     if (this.#isVersioned) return;
     const what = `read ${this.description} as of ${this.asOf}`;
-    const { Status } = await this.#request(what, 'GetBucketVersioning', call, (http) =>
+    const { Status } = await this.#request(what, 's3:GetBucketVersioning', call, (http) =>
       this.#client.send(new GetBucketVersioningCommand({ Bucket: this.#bucket }), http),
     );
     if (!Status)
@@ -199,7 +200,7 @@ class PastS3Store implements Store {
       if (!(cause instanceof Error) || cause.name !== 'AccessDenied') return error;
       return new StoreError(
         error.code,
-        `${error.message}. This needs the permission s3:${permission}`,
+        `${error.message}. This needs the permission ${permission}`,
       );
     };
     return await this.#repeater.run(

@@ -1,15 +1,11 @@
 /** Finds the version of each object that was current at a time, in a listing of versions. */
 import type { ListObjectVersionsOutput, ObjectVersion } from '@aws-sdk/client-s3';
 
-export type VersionPage = Pick<
-  ListObjectVersionsOutput,
-  'Versions' | 'DeleteMarkers' | 'CommonPrefixes'
->;
 type Entry = ObjectVersion & { readonly isDeletion?: true };
 
 /** It holds one page. The versions of a key, newest first, can continue on the next one. */
 export async function* currentAt(
-  pages: AsyncIterable<VersionPage>,
+  pages: AsyncIterable<ListObjectVersionsOutput>,
   atMs: number,
 ): AsyncGenerator<ObjectVersion> {
   let decided: string | undefined;
