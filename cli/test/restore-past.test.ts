@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeOtherStores, resolveSource, withSecrets } from '@radondb/kube/clusters';
+import { RESTORES } from '@radondb/kube/resources';
 import { openStore } from '../../backup/src/store/open-store.ts';
 import { createRestoring } from '../src/restore/create.ts';
 
@@ -10,13 +11,13 @@ const UUID = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
 
 test('--as-of creates nothing if the CRD would drop it', async () => {
   for (const specOf of [(from) => ({ from }), (from) => ({ bootstrap: { restore: { from } } })]) {
-    const create = async (_resource, _object, { dryRun }) => {
-      assert.equal(dryRun, true);
-      return { spec: specOf({}) };
+    const send = async ({ path }) => {
+      assert.match(path, /dryRun=All/);
+      return { status: 201, text: JSON.stringify({ spec: specOf({}) }) };
     };
     const object = { spec: specOf({ asOf: dayOf(1) }) };
     await assert.rejects(
-      createRestoring({ client: { create } }, {}, object),
+      createRestoring({ transport: { send }, call: {}, namespace: 'shop' }, RESTORES, object),
       /does not support --as-of/,
     );
   }
