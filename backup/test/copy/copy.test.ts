@@ -7,6 +7,7 @@ import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { ArchiveIndex } from '../../src/archiver/archive-index.ts';
 import { listSegments, markDamaged } from '../../src/archiver/catalog.ts';
 import { archiveGtids } from '../../src/archiver/fill.ts';
+import { Merger } from '../../src/archiver/merger.ts';
 import { uploadSegment } from '../../src/archiver/upload.ts';
 import { listBackups } from '../../src/backups/catalog.ts';
 import { AGE_MAGIC } from '../../src/backups/encryption.ts';
@@ -407,4 +408,20 @@ test('old objects in a cold storage class do not keep newer ones from being copi
   };
   const { problem, warnings } = await copy();
   assert.deepEqual([problem, warnings.length, await restored()], [undefined, 2, '1-15']);
+});
+
+test('a merged encrypted segment stays small enough for a digest', async (t) => {
+  const [{ first }, member, mib] = [twoStores(), aMember(t), 1024 ** 2];
+  member.append(Buffer.alloc(20 * mib));
+  const recipients = [await identityToRecipient(await generateIdentity())];
+  const merger = new Merger(member.target(first, { recipients }), Infinity);
+  const log = { file: `${member.dataFolder}/binlog.000001`, format: Buffer.alloc(120) };
+  for (const n of range(1, 18)) {
+    const place = { source: 'a'.repeat(12), offset: n * mib, end: (n + 1) * mib };
+    const content = { before: gtids(`1-${n}`), gtids: gtids(`${n + 1}`), lastCommitMs: n };
+    merger.add({ ...log, ...place, ...content }, `part-${n}`);
+  }
+  await merger.mergeDue();
+  const [{ from, to }] = await listSegments(first, FOLDER);
+  assert.equal(to - from, 16);
 });
