@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { JOB_NODE_ARGS, JOB_VARIABLES, storeVariables } from '../../api/src/backup/index.ts';
 import { openStore } from '../../backup/src/store/index.ts';
-import { bundleProgram } from '../../tools/src/bundle/index.ts';
 import { FOLDER, TIMELINE } from '../../backup/test/archiver/an-archive.ts';
 import { AGENT } from '../../scripts/src/images/product.ts';
 import { startMinio } from '../../test/support/minio.ts';
 import { fillStore } from '../../test/support/second-store.ts';
+import { bundleProgram } from '../../tools/src/bundle/index.ts';
 
 const TARGET = { ratio: 0.7, mib: 300 };
 const SEGMENT_BYTES = 4e6;
@@ -36,10 +36,11 @@ async function measure(file: string, args: readonly string[], env: object) {
   const startedMs = performance.now();
   const running = run(file, args, { env: { ...common, ...env } });
   let mib = 0;
-  const sampling = setInterval(async () => {
+  const sample = async () => {
     const status = await readFile(`/proc/${running.child.pid}/status`, 'utf8').catch(() => '');
     mib = Math.max(mib, Number(/^VmHWM:\s+(\d+)/m.exec(status)?.[1] ?? 0) / 1024);
-  }, 50);
+  };
+  const sampling = setInterval(() => void sample(), 50);
   await running.finally(() => clearInterval(sampling));
   const seconds = (performance.now() - startedMs) / 1_000;
   const copied = new Map(await Array.fromAsync(target.list(FOLDER), (it) => [it.key, it.bytes]));

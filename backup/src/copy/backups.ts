@@ -37,7 +37,10 @@ export async function copyBackup(pass: Pass, { manifest, verified }: StoredBacku
   };
   const rejection = `${DAMAGED_AT_SOURCE}-${Math.floor(jobTime(pass) / RETRY_MS)}`;
   if (sizes.has(rejection) && pass.isComplete !== true)
-    throw new BackupError('BackupDamaged', `Backup ${id} is damaged or unreadable in the first store`);
+    throw new BackupError(
+      'BackupDamaged',
+      `Backup ${id} is damaged or unreadable in the first store`,
+    );
   await add(BACKUP_FILES.started, asJson({ owner, startedAt }));
   await copyData(pass, manifest, sizes).catch(async (error: unknown) => {
     if (codeOf(error) === 'BackupDamaged') await add(rejection, new Uint8Array());

@@ -138,7 +138,12 @@ test('a failure and a delay are reported, and a long Job keeps the condition cur
   assert.deepEqual([failed.status, failed.reason, job().metadata.uid], ['False', 'StoreFull', uid]);
   world.nowMs += 3 * MINUTE_MS;
   await settle();
-  const progress = { phase: 'Copying', message: 'Copying backup B', bytesDone: 1024, bytesTotal: 2048 };
+  const progress = {
+    phase: 'Copying',
+    message: 'Copying backup B',
+    bytesDone: 1024,
+    bytesTotal: 2048,
+  };
   world.progress = { ...progress, copy: { copiedUntil: world.now } };
   const running = await setContainer({ running: {} });
   assert.equal(running.status, 'True');

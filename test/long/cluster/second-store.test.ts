@@ -19,7 +19,7 @@ const skip = 'reason' in found ? found.reason : withoutMinio;
 
 test('a cluster comes back from its second store, and never starts empty', { skip }, async (t) => {
   const [demo, minio, identity] = [new DemoCluster(), await startMinio(), await generateIdentity()];
-  t.after(() => demo.close().finally(() => minio.stop()));
+  t.after(() => Promise.all([demo.close(), minio.stop()]));
   const store = { s3: { ...minio.settings.s3, credentialsSecret: 'second' } };
   const encryption = { recipients: [await identityToRecipient(identity)], identitySecret: 'key' };
   const { accessKeyId, secretAccessKey } = minio.credentials;
