@@ -85,7 +85,8 @@ export function forkPoints({
   const isStopped = last?.stop !== undefined && containsGtids(gtids, parseGtidSet(last.stop.gtid));
   const isReached = last !== undefined && !isStopped && containsGtids(last.reached, gtids);
   const series = seriesOf(inherited.at(-1)?.mysql.version);
-  return isReached ? [{ gtids, consistentAtMs: origin.atMs, series }] : [];
+  // A wrong clock can date the fork before the backup, from which a restore is then refused.
+  return isReached ? [{ gtids, consistentAtMs: Math.max(origin.atMs, last.fromMs), series }] : [];
 }
 
 /**

@@ -10,6 +10,7 @@ import {
 import { type GtidSet, intersectGtids, parseGtidSet } from '@radondb/api/gtid';
 import { DEFAULT_KEEP } from '@radondb/api/v1';
 import type { Catalog, StoredBackup } from './catalog.ts';
+import { withLatestData } from './latest.ts';
 import type { Records } from './records.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -79,12 +80,20 @@ export function planRetention(input: RetentionInput): RetentionPlan {
   const isWithin = (forMs: number) => (it: StoredBackup) => timeOf(it) > nowMs - forMs;
   const isHeld = ({ heldUntilMs }: { heldUntilMs: number }): boolean => heldUntilMs > nowMs;
   const good = backups.filter(isGood);
-  const start = good.findLast((it) => !isWithin(windowMs)(it));
+  const old = good.filter((it) => !isWithin(windowMs)(it));
+  const start = old.at(-1);
+  const fullest =
+    start &&
+    withLatestData(
+      start.manifest,
+      old.map((it) => it.manifest),
+    );
   const verified = good.findLast((it) => it.verified !== null);
   const last = Math.max(1, ...rules.map((rule) => rule.last));
   // These are kept with the archive that follows them.
   const replayable = new Set([
     start,
+    old.find((it) => it.manifest === fullest),
     ...backups.filter((it) => isWithin(windowMs)(it) || isHeld(it)),
     ...(policy.windowMs === undefined
       ? [

@@ -13,6 +13,7 @@ import {
 } from '@radondb/api/gtid';
 import { type Chain, followArchive, isContinued, type Span } from '../archiver/chain.ts';
 import { startMsOf, type TimelineContent } from '../archiver/lineage.ts';
+import { withLatestData } from '../backups/latest.ts';
 import { chooseBranch } from './branches.ts';
 import { describeEarlyCut, findCut, lastCommitWithin } from './commit-times.ts';
 import { RestoreError } from './errors.ts';
@@ -96,7 +97,14 @@ export function chooseBackup(content: TimelineContent, point: RestorePoint): Bac
     point.kind === 'backup-end' || isContinued(parseGtidSet(gtids), content.archive);
   const fits = (it: BackupManifest): boolean =>
     point.kind !== 'time' || earliestMsOf(content, it) * 1_000 <= point.unixUs;
-  const backup = earlier.findLast((it) => leadsThere(it) && fits(it)) ?? earlier.findLast(fits);
+  const newest = earlier.findLast((it) => leadsThere(it) && fits(it)) ?? earlier.findLast(fits);
+  // Without an archive, more GTIDs may be those of a history that nobody can tell from this one.
+  const { spans, marker } = content.archive;
+  const isReplayed = point.kind !== 'backup-end' && (spans.length > 0 || marker !== null);
+  const backup =
+    newest && isReplayed
+      ? withLatestData(newest, earlier, (it) => leadsThere(it) && fits(it))
+      : newest;
   if (backup !== undefined) return backup;
   const problems = [...content.damaged, ...failed.map(describeFailed)];
   const [oldest] = point.kind === 'backup-end' ? [] : backups;

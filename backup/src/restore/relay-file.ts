@@ -100,7 +100,7 @@ function statementsOf(transactions: readonly ScannedTransaction[]): GtidSet {
 }
 
 /** Commit times sometimes run backwards, so a time cuts the log and never filters it. */
-function select(
+export function select(
   transactions: readonly ScannedTransaction[],
   applied: GtidSet,
   point: RestorePoint,
