@@ -26,15 +26,21 @@ test('counters are read in any order, and similar names are ignored', () => {
   );
 });
 
-for (const [own, events] of [
-  ['0::/', 'memory.events'],
-  ['4:memory:/pods/a\n0::/', 'memory/memory.oom_control'],
+for (const [own, events, limit, unlimited] of [
+  ['0::/', 'memory.events', 'memory.max', 'max'],
+  [
+    '4:memory:/pods/a\n0::/',
+    'memory/memory.oom_control',
+    'memory/memory.limit_in_bytes',
+    '9223372036854771712',
+  ],
 ])
-  test(`kills are read from ${events}`, (t) => {
+  test(`kills and the limit are read from ${events} and ${limit}`, (t) => {
     const root = mkdtempSync(join(tmpdir(), 'radondb-cgroup-'));
     t.after(() => rmSync(root, { recursive: true }));
     for (const [file, text] of [
       ['proc/self/cgroup', own],
+      [`sys/fs/cgroup/${limit}`, unlimited],
       [`sys/fs/cgroup/${dirname(events)}/memory.stat`, ''],
       [`sys/fs/cgroup/${events}`, 'oom_kill 2\n'],
     ]) {
@@ -42,6 +48,9 @@ for (const [own, events] of [
       writeFileSync(join(root, file), text);
     }
     assert.equal(findMemoryCgroup(root).oomKills(), 2);
+    assert.equal(findMemoryCgroup(root).limitBytes(), null);
+    writeFileSync(join(root, 'sys/fs/cgroup', limit), '4294967296\n');
+    assert.equal(findMemoryCgroup(root).limitBytes(), 2 ** 32);
   });
 
 const { pid } = process;

@@ -5,7 +5,7 @@ import { after, before, suite, test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { findMemoryCgroup } from '../../agent/src/config/memory-cgroup.ts';
 import { endSession } from '../../agent/src/mysqld/disk-writers.ts';
-import { sampleMemory } from '../../agent/src/mysqld/session-memory.ts';
+import { isMemoryCounted, sampleMemory } from '../../agent/src/mysqld/session-memory.ts';
 import { memoryGuard } from '../../agent/src/tasks/memory-guard.ts';
 import { oomKills } from '../../agent/src/tasks/oom-kills.ts';
 import { isV2 } from '../nodes/control-groups.ts';
@@ -27,6 +27,8 @@ const THREE_AGGREGATES = Array.from({ length: 3 }, () => jsonAggregate(2_500_000
 /** The aggregate takes 420 MiB, and its conversion for the derived table takes more than that again. */
 const FITS_UNTIL_CONVERTED = `SELECT LENGTH(j) FROM (${jsonAggregate(300_000).replace('LENGTH', '')}) d (j)`;
 const USE = { what: 'test', deadlineMs: 20_000 };
+const setLimit = (bytes) =>
+  writeFileSync(`${GROUP}/memory.${isV2() ? 'max' : 'limit_in_bytes'}`, String(bytes));
 
 for (const series of ['9.7', '8.4'] as const) {
   const { installation, skip } = await serverOfSeries(series);
@@ -67,7 +69,7 @@ for (const series of ['9.7', '8.4'] as const) {
 
     before(async () => {
       mkdirSync(GROUP);
-      writeFileSync(`${GROUP}/memory.${isV2() ? 'max' : 'limit_in_bytes'}`, String(LIMIT));
+      setLimit(LIMIT);
       sandbox = await openMysqldSandbox(installation);
       [member] = await sandbox.cluster(['a']);
       const { config, server } = member;
@@ -117,6 +119,29 @@ for (const series of ['9.7', '8.4'] as const) {
       ['a GROUP_CONCAT that fits', groupConcat(100_000), 'ok'],
     ])
       test(`${name}: ${expected}`, async (t) => assert.equal(await run(t, [query]), expected));
+
+    test('only the aggregate is closed beside a running session of 20 MB', async (t) => {
+      const report = "SELECT LENGTH(@v := REPEAT('x', 2e7)), SLEEP(5)";
+      const aggregate = jsonAggregate(100_000, 'REPEAT(a.pad, 100)');
+      assert.equal(await run(t, [report, aggregate]), 'ok,closed');
+    });
+
+    test('a larger limit applies at once', async (t) => {
+      setLimit(4 * LIMIT);
+      assert.equal(await run(t, [jsonAggregate(200_000)]), 'ok');
+      await eventually('the memory is returned', () => cgroup.heldBytes() < LIMIT / 2);
+      setLimit(LIMIT);
+      assert.equal(await run(t, [FITS_UNTIL_CONVERTED]), 'closed');
+    });
+
+    test('disabled instruments are noticed', async () => {
+      for (const enabled of ['NO', 'YES'])
+        await sql.use(USE, async (session) => {
+          await session.rows(`UPDATE performance_schema.setup_instruments
+            SET ENABLED = '${enabled}' WHERE NAME = 'memory/sql/JSON'`);
+          assert.equal(await isMemoryCounted(session), enabled === 'YES');
+        });
+    });
 
     test('a session that collects user variables is closed', async (t) => {
       const body = variables.map((it) => `SET ${it};`).join(' ');

@@ -10,6 +10,10 @@ const HELD =
 export interface MemoryCgroup {
   /** The memory in use. The page cache counts as free, unlike in `memory.current`. */
   heldBytes(): number;
+  /** What one of its processes holds, or 0 if it has ended. */
+  heldBy(pid: number): number;
+  /** Null without a limit. It changes when the pod is resized in place. */
+  limitBytes(): number | null;
   /** How many of its processes the kernel has killed for lack of memory. */
   oomKills(): number;
 }
@@ -26,8 +30,16 @@ export function findMemoryCgroup(root = '/', pid: number | 'self' = 'self'): Mem
   if (folder === undefined) return null;
   const stat = join(folder, 'memory.stat');
   const events = join(folder, v1 === undefined ? 'memory.events' : 'memory.oom_control');
+  const limit = join(folder, v1 === undefined ? 'memory.max' : 'memory.limit_in_bytes');
   return {
     heldBytes: () => parseHeldBytes(read(stat)),
+    heldBy: (it) =>
+      1024 * Number(/^RssAnon:\s*(\d+)/m.exec(read(join(root, `proc/${it}/status`)))?.[1] ?? 0),
+    limitBytes() {
+      // Without a limit, v2 has "max", and v1 has almost 2^63.
+      const bytes = Number.parseInt(read(limit), 10);
+      return Number.isSafeInteger(bytes) ? bytes : null;
+    },
     oomKills: () => parseOomKills(read(events)),
   };
 }

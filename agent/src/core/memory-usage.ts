@@ -30,6 +30,8 @@ export interface MemorySample {
   readonly heldBytes: number;
   /** The part of the buffer pool that is filled. */
   readonly poolBytes: number;
+  /** What the other processes of the container hold. */
+  readonly outsideBytes: number;
   readonly sessions: readonly SessionMemory[];
 }
 
@@ -42,7 +44,7 @@ export interface Consumer extends SessionMemory {
 }
 
 export class MemoryUsage {
-  readonly #limitBytes: number;
+  readonly limitBytes: number;
   /** For the time that a kill takes, and for the program code in the page cache. */
   readonly #reserveBytes: number;
   /** Smaller sessions and smaller growth are ignored. */
@@ -50,11 +52,14 @@ export class MemoryUsage {
   /** The lowest level since the last sample. */
   #lowBytes = 0;
   #poolBytes = Number.NEGATIVE_INFINITY;
+  #outsideBytes = 0;
+  /** MySQL counts a buffer when it is allocated, and the kernel only as it is filled. */
+  #unfilledBytes = 0;
   #known = new Map<number, Consumer>();
   readonly #endedAtMs = new Map<number, number>();
 
   constructor(limitBytes: number) {
-    this.#limitBytes = limitBytes;
+    this.limitBytes = limitBytes;
     this.#reserveBytes = Math.min(limitBytes / 16, 1024 * MIB);
     this.#notableBytes = Math.max(8 * MIB, this.#reserveBytes / 16);
   }
@@ -72,8 +77,12 @@ export class MemoryUsage {
       .filter(({ usedBytes }) => usedBytes >= this.#notableBytes)
       .filter(({ id }) => nowMs - (this.#endedAtMs.get(id) ?? nowMs) < RELEASE_MS)
       .sort((a, b) => peakOf(b) - peakOf(a));
-    const spareBytes = this.#limitBytes - this.#reserveBytes - sample.heldBytes;
-    const suspects = large.filter(({ nextBytes }) => spareBytes < 0 || nextBytes > 0);
+    const spareBytes = this.limitBytes - this.#reserveBytes - sample.heldBytes;
+    const isGrowing = ({ id, usedBytes }: Consumer): boolean =>
+      this.#endedAtMs.has(id) || usedBytes - (before.get(id)?.usedBytes ?? 0) >= MIB;
+    const suspects = large.filter(
+      (it) => it.nextBytes > 0 || spareBytes < (isGrowing(it) ? 0 : -this.#reserveBytes / 2),
+    );
     const leastBytes = Math.max(...suspects.map(peakOf)) / BYSTANDER_RATIO;
     // One sample does not show that the memory grew while the session was there.
     const open = suspects.filter(({ id }) => before.has(id) && !this.#endedAtMs.has(id));
@@ -91,35 +100,48 @@ export class MemoryUsage {
     this.#endedAtMs.set(id, nowMs);
   }
 
-  #record({ heldBytes, poolBytes, sessions }: MemorySample): Consumer[] {
+  /** Records the levels, and returns the growth that no counter explains. */
+  #unexplainedGrowth({ heldBytes, poolBytes, outsideBytes, sessions }: MemorySample): number {
+    const buffersOf = (all: readonly SessionMemory[]): number =>
+      sum(all.map((it) => it.totalBytes - it.jsonBytes).filter((it) => it >= this.#notableBytes));
+    const allocated = buffersOf(sessions) - buffersOf([...this.#known.values()]);
+    const unfilled = Math.max(0, this.#unfilledBytes + allocated);
+    const elsewhere =
+      Math.max(0, poolBytes - this.#poolBytes) + Math.max(0, outsideBytes - this.#outsideBytes);
+    const growth = Math.max(0, heldBytes - this.#lowBytes - elsewhere);
+    this.#unfilledBytes = Math.max(0, unfilled - growth);
+    this.#lowBytes = heldBytes;
+    this.#poolBytes = poolBytes;
+    this.#outsideBytes = outsideBytes;
+    return growth - unfilled;
+  }
+
+  #record(sample: MemorySample): Consumer[] {
+    const { sessions } = sample;
     const addedJson = ({ id, jsonBytes }: SessionMemory): number =>
       jsonBytes < LEAST_JSON_BYTES ? -1 : jsonBytes - (this.#known.get(id)?.jsonBytes ?? 0);
     const allAdded = sum(sessions.map((it) => Math.max(0, addedJson(it))));
-    const hasOtherCause = sessions.some(
-      (it) =>
-        it.isRunning && addedJson(it) <= 0 && it.totalBytes - it.jsonBytes >= this.#notableBytes,
-    );
-    const growth = heldBytes - this.#lowBytes - Math.max(0, poolBytes - this.#poolBytes);
-    const scale = hasOtherCause || allAdded === 0 ? 1 : Math.max(1, growth / allAdded);
+    const growth = this.#unexplainedGrowth(sample);
+    const scale = allAdded === 0 ? 1 : Math.max(1, growth / allAdded);
     const consumers = sessions.map((session) => {
       const added = addedJson(session);
       const earlier = this.#known.get(session.id)?.grownBytes ?? 0;
-      return consumerOf(session, added < 0 ? session.jsonBytes : earlier + added * scale);
+      const grownBytes = added < 0 ? session.jsonBytes : earlier + added * scale;
+      return consumerOf(session, grownBytes, added > 0);
     });
-    this.#lowBytes = heldBytes;
-    this.#poolBytes = poolBytes;
     this.#known = new Map(consumers.map((it) => [it.id, it]));
     for (const id of this.#endedAtMs.keys()) if (!this.#known.has(id)) this.#endedAtMs.delete(id);
     return consumers;
   }
 }
 
-function consumerOf(session: SessionMemory, grownBytes: number): Consumer {
+function consumerOf(session: SessionMemory, grownBytes: number, addsJson: boolean): Consumer {
   const { isRunning, totalBytes, jsonBytes, stringBytes, peakStringBytes } = session;
   // A string is copied whenever it outgrows its buffer. At the peak, both buffers are counted.
   const copyBytes = stringBytes < 0.99 * peakStringBytes ? stringBytes : 0;
   // JSON that is already being converted needs room only for that string.
-  const nextBytes = stringBytes > grownBytes / 8 ? copyBytes : grownBytes * JSON_COPIES;
+  const isConverting = !addsJson && stringBytes > grownBytes / 8;
+  const nextBytes = Math.max(copyBytes, isConverting ? 0 : grownBytes * JSON_COPIES);
   return {
     ...session,
     grownBytes,

@@ -3,7 +3,7 @@ import type { Session } from '@radondb/mysql/client';
 import type { MemorySample } from '../core/memory-usage.ts';
 import { IS_CLIENT, IS_COMMITTING } from './disk-writers.ts';
 
-const MOST_SESSIONS = 64;
+const MOST_SESSIONS = 256;
 
 const bytesOf = (
   instrument: string,
@@ -12,19 +12,31 @@ const bytesOf = (
   FROM performance_schema.memory_summary_by_thread_by_event_name
   WHERE THREAD_ID = largest.thread AND EVENT_NAME = 'memory/sql/${instrument}')`;
 
-/** KILL would not release a session that waits for an acknowledgement (fact 1). */
+/**
+ * KILL would not release a session that waits for an acknowledgement (fact 1). Running sessions
+ * come before those of an idle pool, because MySQL counts only a part of a JSON aggregate.
+ */
 const SESSIONS = `SELECT id, total, running, ${bytesOf('JSON')} AS json_bytes,
     ${bytesOf('String::value')} AS string_bytes, ${bytesOf('String::value', 'HIGH')} AS peak_bytes
   FROM (SELECT THREAD_ID AS thread, PROCESSLIST_ID AS id, TOTAL_MEMORY AS total,
       (PROCESSLIST_COMMAND <> 'Sleep' OR NAME LIKE '%event_worker')
         AND NOT PROCESSLIST_STATE <=> 'Sending to client' AS running
     FROM performance_schema.threads WHERE ${IS_CLIENT} AND NOT ${IS_COMMITTING}
-    HAVING running OR total > 8000000 ORDER BY total DESC LIMIT ${MOST_SESSIONS}) largest`;
+    HAVING running OR total > 8000000
+    ORDER BY running OR total > 64000000 DESC, total DESC LIMIT ${MOST_SESSIONS}) largest`;
 
 const POOL = `SELECT SUM(POOL_SIZE - FREE_BUFFERS) * @@innodb_page_size AS bytes
   FROM information_schema.INNODB_BUFFER_POOL_STATS`;
 
-export async function sampleMemory(session: Session): Promise<Omit<MemorySample, 'heldBytes'>> {
+export async function isMemoryCounted(session: Session): Promise<boolean> {
+  const rows = await session.rows(`SELECT NAME FROM performance_schema.setup_instruments
+    WHERE NAME IN ('memory/sql/JSON', 'memory/sql/String::value') AND ENABLED = 'YES'`);
+  return rows.length === 2;
+}
+
+export async function sampleMemory(
+  session: Session,
+): Promise<Pick<MemorySample, 'poolBytes' | 'sessions'>> {
   const rows = await session.rows(SESSIONS);
   const [pool] = await session.rows(POOL);
   return {

@@ -6,7 +6,7 @@ import { findMemoryCgroup, type MemoryCgroup } from '../config/memory-cgroup.ts'
 import { untilEnabled } from '../config/until-enabled.ts';
 import { MemoryUsage } from '../core/memory-usage.ts';
 import { endSession } from '../mysqld/disk-writers.ts';
-import { sampleMemory } from '../mysqld/session-memory.ts';
+import { isMemoryCounted, sampleMemory } from '../mysqld/session-memory.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 
 /** One query can allocate a gigabyte in a second. */
@@ -37,7 +37,8 @@ export function memoryGuard(findCgroup = findMemoryCgroup): BackgroundTask {
 class MemoryWatch {
   readonly #context: TaskContext;
   readonly #cgroup: MemoryCgroup;
-  readonly #usage: MemoryUsage;
+  #usage: MemoryUsage;
+  #hasCheckedInstruments = false;
   #grewAtMs = Number.NEGATIVE_INFINITY;
   #isFailing = false;
 
@@ -68,8 +69,16 @@ class MemoryWatch {
   }
 
   async #check(session: Session): Promise<void> {
-    const { log, clock, disconnections } = this.#context;
-    const sample = { ...(await sampleMemory(session)), heldBytes: this.#cgroup.heldBytes() };
+    const { log, clock, disconnections, view } = this.#context;
+    if (!this.#hasCheckedInstruments && !(await isMemoryCounted(session)))
+      log.warn('the memory guard cannot work, because the memory/sql instruments are disabled');
+    this.#hasCheckedInstruments = true;
+    const limitBytes = this.#cgroup.limitBytes() ?? this.#usage.limitBytes;
+    if (limitBytes !== this.#usage.limitBytes) this.#usage = new MemoryUsage(limitBytes);
+    const counted = await sampleMemory(session);
+    const heldBytes = this.#cgroup.heldBytes();
+    const serverBytes = this.#cgroup.heldBy(view.mysqldPid() ?? 0) || heldBytes;
+    const sample = { ...counted, heldBytes, outsideBytes: heldBytes - serverBytes };
     for (const { id, usedBytes } of this.#usage.toEnd(sample, clock.monotonicMs())) {
       const ended = await endSession(session, id);
       this.#usage.recordEnded(id, clock.monotonicMs());

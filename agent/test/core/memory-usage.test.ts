@@ -19,9 +19,10 @@ function session(id: number, { other = 0, json = 0, string = 0, peak = 4096, isR
 /** A member with 4096 MiB, of which 256 are the reserve. Each call is a round of the guard. */
 function aGuard(startMib: number) {
   const usage = new MemoryUsage(4096 * MIB);
-  const round = (held: number, sessions, { pool = 0, nowMs = 0 } = {}): number[] => {
+  const round = (held: number, sessions, { pool = 0, outside = 0, nowMs = 0 } = {}): number[] => {
     if (!usage.hasGrown(held * MIB)) return [];
-    const victims = usage.toEnd({ heldBytes: held * MIB, poolBytes: pool * MIB, sessions }, nowMs);
+    const levels = { heldBytes: held * MIB, poolBytes: pool * MIB, outsideBytes: outside * MIB };
+    const victims = usage.toEnd({ ...levels, sessions }, nowMs);
     for (const { id } of victims) usage.recordEnded(id, nowMs);
     return victims.map(({ id }) => id);
   };
@@ -29,21 +30,29 @@ function aGuard(startMib: number) {
   return round;
 }
 
-test('at the reserve, only as many sessions are closed as are necessary', () => {
+test('sessions that do not grow are spared until half of the reserve is gone', () => {
   const round = aGuard(3000);
   const sessions = [session(1, { other: 300 }), session(2, { other: 500, isRunning: false })];
   assert.deepEqual(round(3830, sessions), []);
-  assert.deepEqual(round(3850, sessions), [2]);
-  assert.deepEqual(round(3870, sessions), [1]);
+  assert.deepEqual(round(3950, sessions), []);
+  assert.deepEqual(round(3970, sessions), [2]);
+  assert.deepEqual(round(3990, sessions), [1]);
+});
+
+test('at the reserve, the growing session is closed and a larger one stays', () => {
+  const round = aGuard(3000);
+  const idle = session(2, { other: 500, isRunning: false });
+  assert.deepEqual(round(3830, [session(1, { other: 100 }), idle]), []);
+  assert.deepEqual(round(3850, [session(1, { other: 120 }), idle]), [1]);
 });
 
 test('a small session is spared while a large one frees its memory, but not for ever', () => {
   const round = aGuard(3000);
-  const sessions = [session(1, { other: 700 }), session(2, { other: 50 })];
-  round(3800, sessions);
-  assert.deepEqual(round(3850, sessions), [1]);
-  assert.deepEqual(round(3900, sessions), []);
-  assert.deepEqual(round(3950, sessions, { nowMs: 3_000 }), [2]);
+  const sessions = (large, small) => [session(1, { other: large }), session(2, { other: small })];
+  round(3800, sessions(650, 40));
+  assert.deepEqual(round(3850, sessions(700, 50)), [1]);
+  assert.deepEqual(round(3900, sessions(700, 60)), []);
+  assert.deepEqual(round(3950, sessions(700, 70), { nowMs: 3_000 }), [2]);
 });
 
 test('ordinary sessions are not blamed for the growth of something else', () => {
@@ -80,3 +89,30 @@ for (const [cause, pool, others, expected] of [
       expected,
     );
   });
+
+/** The first sessions that are closed while the memory grows from 3000 MiB, and the growth by then. */
+function firstClosed(sessionsAt, { upTo = 1_000, isOutside = false } = {}) {
+  const round = aGuard(2700);
+  for (let grown = 0; grown <= upTo; grown += 20) {
+    const ids = round(3000 + grown, sessionsAt(grown), { outside: isOutside ? grown : 0 });
+    if (ids.length > 0) return { ids, grown };
+  }
+  return null;
+}
+
+for (const counted of [0.19, 0.003])
+  test(`a constant session does not hide an aggregate of which MySQL counts ${counted}`, () => {
+    const aggregate = (grown) => session(1, { json: grown * counted });
+    const closed = firstClosed((grown) => [aggregate(grown), session(2, { other: 200 })]);
+    assert.deepEqual(closed, { ids: [1], grown: 260 });
+  });
+
+test('a small aggregate is not blamed for the growth of another process', () => {
+  const small = (grown) => [session(1, { json: grown / 500 })];
+  assert.equal(firstClosed(small, { upTo: 700, isOutside: true }), null);
+});
+
+test('an aggregate beside a GROUP_CONCAT still needs room for its conversion', () => {
+  const closed = firstClosed((grown) => [session(1, { json: grown * 0.16, string: grown * 0.15 })]);
+  assert.ok(closed.grown <= 300, `closed after ${closed.grown} MiB`);
+});

@@ -21,17 +21,27 @@ export function explainCommand(context: Context): Command {
       .option('--last <count>', 'number of entries to show, newest first', parseCount, 3)
       .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table'),
   ).action(async (name: string, options: Options) => {
-    const { failovers, operations } = await withAccess(context, options, async (access) => {
-      const { status } = await getCluster(access, name);
-      return {
-        failovers: (status?.failovers ?? []).slice(0, options.last),
-        operations: (status?.operations ?? []).slice(0, options.last),
-      };
-    });
+    const { failovers, operations, oomKills } = await withAccess(
+      context,
+      options,
+      async (access) => {
+        const { status } = await getCluster(access, name);
+        return {
+          failovers: (status?.failovers ?? []).slice(0, options.last),
+          operations: (status?.operations ?? []).slice(0, options.last),
+          oomKills: (status?.oomKills ?? []).slice(0, options.last),
+        };
+      },
+    );
     const { terminal } = context;
     terminal.out(render(failovers, name, options.output, terminal));
-    if (options.output === 'table' && operations.length > 0)
+    if (options.output !== 'table') return;
+    const kills = oomKills.map(
+      (it) => `${it.at}  ${it.member} ran out of memory, and the kernel killed its ${it.killed}`,
+    );
+    if (operations.length > 0)
       terminal.out(`\n${operationLines(operations, terminal).join('\n')}\n`);
+    if (kills.length > 0) terminal.out(`\n${kills.join('\n')}\n`);
   });
 }
 

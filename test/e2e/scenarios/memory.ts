@@ -86,7 +86,9 @@ async function withoutGuard(stage: Stage, killed: 'mysqld' | 'container'): Promi
   await stage.whole();
   await primaryOf(stage);
   const cause = new RegExp(`\\(${pod.name} ran out of memory\\)`);
-  assert.match(await plugin(stage, 'explain'), cause);
+  const explained = await plugin(stage, 'explain');
+  assert.match(explained, cause);
+  assert.match(explained, /ran out of memory, and the kernel killed its/);
   const status = await plugin(stage, 'status');
   assert.match(status, new RegExp(`OutOfMemory: ${pod.name} ran out of memory`));
   assert.match(status, cause);
