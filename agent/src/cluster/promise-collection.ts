@@ -13,6 +13,8 @@ const ANSWER_FRESH_MS = 3_000;
  */
 const ANSWER_TIMES = 4;
 const PROMISE_TIMEOUT_MS = 30_000;
+/** A promise needs one sync and a promotion several, so a voter that is this much slower ranks last. */
+const LATE_MS = 1_000;
 
 export interface CollectionDeps {
   readonly config: AgentConfig;
@@ -34,6 +36,8 @@ export class PromiseCollection {
   readonly #answers = new Map<string, { readonly promised: Promised; readonly atMs: number }>();
   readonly #asking = new Set<string>();
   readonly #retryAtMs = new Map<string, number>();
+  /** How long each running voter needed for its first answer, which includes the sync. */
+  readonly #firstMs = new Map<string, number>();
   #slowestMs = 0;
 
   constructor(epoch: number, deps: CollectionDeps, onAnswer: () => void) {
@@ -43,9 +47,13 @@ export class PromiseCollection {
   }
 
   fresh(nowMs: number): readonly Promised[] {
+    const lateMs = Math.min(...this.#firstMs.values()) + LATE_MS;
     return [...this.#answers.values()]
       .filter((a) => nowMs - a.atMs < this.#freshForMs())
-      .map((a) => a.promised);
+      .map(({ promised }) => ({
+        ...promised,
+        hasSlowDisk: (this.#firstMs.get(promised.member) ?? 0) >= lateMs,
+      }));
   }
 
   ask(): void {
@@ -93,6 +101,7 @@ export class PromiseCollection {
       this.#slowestMs = Math.max(this.#slowestMs, tookMs);
       this.#answers.set(member, { promised: parseAnswer(answer), atMs: clock.monotonicMs() });
       const { source, whole } = answer;
+      if (source === 'live' && !this.#firstMs.has(member)) this.#firstMs.set(member, tookMs);
       log.debug({ member, epoch: this.epoch, source, whole }, 'promise received');
       this.#onAnswer();
     } catch (error) {

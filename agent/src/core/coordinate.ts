@@ -120,7 +120,10 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
     view.failover.enabled || planned !== null ? null : (lastOpened(state)?.primary ?? null);
   const promises = view.promises.map((p) => {
     const health = view.members.get(p.member)?.health ?? null;
-    return { ...withCatchUp(p, health), hasSlowDisk: health !== null && hasSlowDisk(health) };
+    return {
+      ...withCatchUp(p, health),
+      ...(health !== null && hasSlowDisk(health) && { hasSlowDisk: true }),
+    };
   });
   const choice = choosePrimary(state, promises, {
     prefer: planned?.to ?? sticky,

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { pause } from '@radondb/runtime';
 import { leaveSlowDisk } from '../../src/member/primary/slow-disk.ts';
+import { gtids } from '../core/builders.ts';
 import { threeMembers } from './fakes/three-members.ts';
 
 /** Makes the disk of the primary slow, and every switchover fail after `during`. */
@@ -47,4 +49,13 @@ test('the primary stays if its disk recovers during the failed switchover', asyn
     observed.syncLatency = null;
   });
   assert.deepEqual(result, { attempts: 1, stays: true, reasons: [] });
+});
+
+test('a voter whose promise was late is awaited, but not elected', async (t) => {
+  const { A, B, C, pass, primary } = await threeMembers(t);
+  B.server.make('stopReceiver', (signal) => pause(1_500, signal ?? t.signal));
+  A.server.tail = gtids('1:11');
+  A.server.exit('SIGSEGV');
+  await pass(5_000);
+  assert.equal(primary()?.context.config.member, C.context.config.member);
 });
