@@ -123,7 +123,10 @@ const FAULTS: Record<GrayFault, (scene: Scene) => Promise<void>> = {
   'stall-all-disks': (s) =>
     s.withDisks(s.processesOf(s.context.view.members), { disk: 'stalls' }, () => s.stays(20_000)),
   async 'stall-without-spare'(s) {
-    const away = s.processesOf(s.spares);
+    // Without its leader, raft needs a majority of working disks, or the lease expires (I7).
+    const leader = await s.context.cluster.raftLeader?.();
+    const followers = s.replicas.filter(({ name }) => name !== leader);
+    const away = s.processesOf(followers.slice(0, s.spares.length));
     s.context.cluster.send(away, 'SIGSTOP');
     await s
       .withDisks(s.processesOf([s.primary]), { disk: 'stalls' }, () => s.stays(60_000))

@@ -151,6 +151,11 @@ export class LocalCluster implements ChaosCluster {
     return views.find(({ cluster }) => cluster.metadata.name === CLUSTER)?.failovers ?? [];
   }
 
+  async raftLeader(): Promise<string | undefined> {
+    const views = await (await this.#box()).views();
+    return views.flatMap((it) => it.members).find((it) => it.raftRole === 'leader')?.name;
+  }
+
   async endpointOf(member: MemberView): Promise<Endpoint> {
     return new MysqlDatabase({ ...(await this.credentials()), ...addressOf(member) });
   }

@@ -110,6 +110,7 @@ export interface ChaosCluster {
   switchover(): Promise<CommandResult>;
   /** Changes of primary with their steps, oldest first, as the cluster remembers them. */
   failovers(): Promise<readonly FailoverRecord[]>;
+  raftLeader?(): Promise<string | undefined>;
   /** The member's own mysqld, past all proxies. */
   endpointOf(member: MemberView): Promise<Endpoint>;
   /** What the member did with its data since then (`Date.now()`). */
