@@ -51,6 +51,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
   let controller: ControllerProcess;
   let sandbox: MysqldSandbox;
   let path: string;
+  let controllerConfig: string;
   const kubelet = new FakeKubelet();
   /** Command → kubeconfig of somebody who may use it, and nothing else. */
   const persons = new Map<string, string>();
@@ -91,7 +92,8 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     await kubelet.start(plane, NODE);
     nodes = new FakeNodes(plane, NAMESPACE, NODE);
     nodes.start();
-    controller = startController(await plane.kubeconfigFor({ token: token.trim() }));
+    controllerConfig = await plane.kubeconfigFor({ token: token.trim() });
+    controller = startController(controllerConfig);
     await admin(['apply', '-n', NAMESPACE, '-f', `${MANIFESTS}samples/cluster.yaml`]);
     for (const name of Object.keys(RIGHTS)) {
       const rights = rightsOf(name, { optional: true });
@@ -527,6 +529,9 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
 
   it('opens claims without their Secrets with the command in the status', async () => {
     const here = (...args: string[]) => admin([...args, '-n', NAMESPACE]);
+    // The test of doctor leaves the controller stopped.
+    await controller.kill('SIGKILL');
+    controller = startController(controllerConfig);
     await here('delete', 'myc/demo');
     // This control plane has no garbage collector.
     const kinds = 'sts,cm,secrets,svc,pdb,sa,roles,rolebindings,pods';
