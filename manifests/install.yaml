@@ -6857,6 +6857,9 @@ spec:
                     backup:
                       type: string
                       description: The ID of its newest usable backup.
+                    retentionProblem:
+                      type: string
+                      description: Why expired data could not be deleted.
                     lastRun:
                       type: object
                       required:

@@ -56,6 +56,7 @@ export const copyStateSchema = Type.Object({
     ),
   ),
   backup: text('The ID of its newest usable backup.'),
+  retentionProblem: text('Why expired data could not be deleted.'),
 });
 
 /** `MysqlCluster.status.backupCopy`. */

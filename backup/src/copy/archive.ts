@@ -122,6 +122,10 @@ class Transfer {
         after,
         upTo: all.at(-1)?.to ?? 0,
       });
+      const sizes = new Map(all.map(({ key, bytes }) => [key, bytes]));
+      for (const { key, bytes } of stored)
+        if (bytes !== (sizes.get(key) ?? bytes) && !(await isWholeInCopy(this.#pass, key)))
+          unreadable.add(key);
       const lacking = lackingSegments(
         all.filter((it) => !it.isDamaged && !this.damaged.has(it.key)),
         stored.filter((it) => !it.isDamaged && !unreadable.has(it.key)),
@@ -188,6 +192,16 @@ class Transfer {
     this.#pair.index.touch(to);
     moved.segments += 1;
     moved.bytes += bytes;
+  }
+}
+
+async function isWholeInCopy({ store, signal }: Pass, key: string): Promise<boolean> {
+  try {
+    for await (const _ of checkedSegment(key, await openSegment(store, key, { signal })));
+    return true;
+  } catch (error) {
+    if (codeOf(error) === 'ARCHIVE_DAMAGED') return false;
+    throw error;
   }
 }
 

@@ -42,10 +42,14 @@ export async function copyBackup(pass: Pass, { manifest, verified }: StoredBacku
       `Backup ${id} is damaged or unreadable in the first store`,
     );
   await add(BACKUP_FILES.started, asJson({ owner, startedAt }));
-  await copyData(pass, manifest, sizes).catch(async (error: unknown) => {
-    if (codeOf(error) === 'BackupDamaged') await add(rejection, new Uint8Array());
+  const isRepair = sizes.has(BACKUP_FILES.failed);
+  await copyData(pass, manifest, isRepair ? new Map() : sizes).catch(async (error: unknown) => {
+    // A denied request is cheap to repeat, and its cause can be temporary.
+    const isDenied = error instanceof Error && codeOf(error.cause) === 'STORE_DENIED';
+    if (codeOf(error) === 'BackupDamaged' && !isDenied) await add(rejection, new Uint8Array());
     throw error;
   });
+  if (isRepair) await store.delete(folder + BACKUP_FILES.failed, { signal });
   // Only this mark lets a backup expire, so those that the store had before are left alone.
   if (keepersOf(sizes.keys()).length === 0 && !sizes.has(BACKUP_FILES.manifest))
     await markKeeper(store, manifest, { keeper: KEEPERS.automatic, stored: [] }, { signal });
@@ -56,6 +60,11 @@ export async function copyBackup(pass: Pass, { manifest, verified }: StoredBacku
   if (!stored?.equals(json)) await store.put(key, json, { signal });
   await readBackup(store, timeline, id, { signal });
   pass.moved.backups += 1;
+}
+
+/** Whether a check in the second store has found other bytes than those that were copied. */
+export function isDamagedCopy({ failure }: StoredBackup): boolean {
+  return failure !== null && !failure.startsWith(COPIED_VERDICT);
 }
 
 async function sizesIn({ store, signal }: Pass, folder: string): Promise<Map<string, number>> {

@@ -1,6 +1,6 @@
 /** One pass of the copy to the second store. See docs/design/second-store.md. */
 import { randomBytes } from 'node:crypto';
-import { backupsFolder, timelineFolder } from '@radondb/api/backup';
+import { backupsFolder, KEEPERS, timelineFolder } from '@radondb/api/backup';
 import { containsGtids, EMPTY_GTIDS } from '@radondb/api/gtid';
 import { codeOf } from '@radondb/runtime';
 import { beganBefore, type TimelineContent } from '../archiver/lineage.ts';
@@ -17,7 +17,8 @@ import { TimelineCopy } from './timeline.ts';
 
 export interface CopyOutcome extends Assessment {
   readonly moved: Pass['moved'];
-  /** Damage and refused deletions that do not affect a restore of the newest data. */
+  readonly retentionProblem?: string;
+  /** Problems that do not affect a restore of the newest data. */
   readonly warnings: readonly string[];
 }
 
@@ -67,14 +68,19 @@ export async function copyCluster(
   const retention = await whileArchiving(() => expire(pass, current));
   if (retention !== undefined) await current.readCopy();
   const warnings = [
-    ...(retention?.problem ? [`Retention has failed: ${retention.problem.message}`] : []),
+    ...(retention?.warning ? [retention.warning] : []),
     ...timelines.flatMap((it) => [
       ...notCopied(it).map(({ problem }) => problem),
       ...(it.archive?.damage ?? []),
       ...(it.archive?.blocked ? [it.archive.blocked] : []),
     ]),
   ];
-  return { ...(await state()), moved: pass.moved, warnings };
+  return {
+    ...(await state()),
+    moved: pass.moved,
+    warnings,
+    ...(retention?.problem && { retentionProblem: retention.problem.message }),
+  };
 }
 
 /** Oldest first, without those that the retention of the copy would delete again. */
@@ -103,10 +109,17 @@ async function expire(pass: Pass, current: TimelineCopy) {
   const { source, copy, rejected } = current;
   const { windowMs, replaces, moved, isComplete } = pass;
   if (source.content.backups.every(({ id }) => rejected.has(id))) return undefined;
-  const { covered } = current.plan();
+  const { covered, expired } = current.plan();
   const hasMoved = !containsGtids(copy.content.pruned ?? EMPTY_GTIDS, covered ?? EMPTY_GTIDS);
-  if (!hasMoved && moved.backups === 0 && isComplete !== true) return undefined;
-  return await retain(pass, { policy: policyOf(windowMs), ...(replaces && { replaces }) });
+  const hasExpired = copy.catalog.backups.some(
+    (it) => expired.includes(it.manifest) && it.keepers.includes(KEEPERS.automatic),
+  );
+  if (!hasMoved && !hasExpired && moved.backups === 0 && isComplete !== true) return undefined;
+  return await retain(pass, {
+    policy: policyOf(windowMs),
+    isCopy: true,
+    ...(replaces && { replaces }),
+  });
 }
 
 /** A failure of `step` does not end the work. If it lasts, the next step of the pass reports it. */

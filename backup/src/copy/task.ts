@@ -39,10 +39,10 @@ export async function runCopyTask(
     copy = stateOf(job, interim);
     report(latest);
   });
-  const { problem, moved, warnings } = outcome;
+  const { problem, moved, warnings, retentionProblem } = outcome;
   const more = warnings.length > 1 ? ` (and ${warnings.length - 1} more problems)` : '';
   return {
-    state: stateOf(job, outcome),
+    state: { ...stateOf(job, outcome), ...(retentionProblem && { retentionProblem }) },
     moved,
     ...(problem && { problem: { ...problem, message: shortened(problem.message) } }),
     ...(warnings[0] !== undefined && { warning: shortened(warnings[0] + more) }),

@@ -16,7 +16,7 @@ import type { RetentionPlan } from '../backups/retention-plan.ts';
 import { agreedTime, jobTime } from '../job/clocks.ts';
 import type { Store } from '../store/store.ts';
 import { type CopiedArchive, copyArchive } from './archive.ts';
-import { copyBackup, copyVerdict } from './backups.ts';
+import { copyBackup, copyVerdict, isDamagedCopy } from './backups.ts';
 import type { Pass } from './pass.ts';
 import { planWindow } from './plan.ts';
 import { copyRecords } from './records.ts';
@@ -113,9 +113,11 @@ export class TimelineCopy {
   /** The backups that the copy lacks and would keep, newest first. */
   lacking(): readonly StoredBackup[] {
     const { catalog, content } = this.copy;
+    // Only on request, because a store that keeps its mark would get the backup in every pass.
+    const copied = catalog.backups.filter((it) => !(this.#pass.isComplete && isDamagedCopy(it)));
     const lacking = this.source.catalog.backups
       .filter(({ failure }) => failure === null)
-      .filter(({ manifest }) => !catalog.backups.some((it) => it.manifest.id === manifest.id))
+      .filter(({ manifest }) => !copied.some((it) => it.manifest.id === manifest.id))
       .toReversed();
     if (this.#isForked) return lacking;
     const expired = this.#isCurrent ? this.plan(lacking).expired : [];

@@ -39,12 +39,15 @@ type Attempt = (step: () => Promise<unknown>) => Promise<void>;
 interface Order extends Upkeep {
   /** Deletions that need a longer check of a backup are left to a later run. */
   readonly maxReadBytes?: number;
+  /** The store is a copy, so no verification has read its bytes. */
+  readonly isCopy?: boolean;
 }
 
 interface Run {
   readonly deleted: Set<string>;
   readonly attempt: Attempt;
   readonly maxReadBytes: number;
+  readonly isCopy: boolean;
   readonly replaces: string | undefined;
 }
 
@@ -54,7 +57,14 @@ interface Run {
  */
 export async function retain(job: Job, upkeep: Order, before?: Retained): Promise<Retained> {
   const { store, timeline, signal } = job;
-  const { policy, spec, replaces, recipients = [], maxReadBytes = Infinity } = upkeep;
+  const {
+    policy,
+    spec,
+    replaces,
+    recipients = [],
+    maxReadBytes = Infinity,
+    isCopy = false,
+  } = upkeep;
   job.report({ phase: 'Deleting', message: 'Applying the retention policy' });
   const deleted = new Set(before?.deleted);
   const errors: unknown[] = [];
@@ -70,7 +80,7 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
       const clocks = await readClocks(job);
       // The time stands still, so that the window cannot move past a backup while it is checked.
       const now = (): number => agreedTime(clocks);
-      await apply({ ...job, now }, policy, { deleted, attempt, maxReadBytes, replaces });
+      await apply({ ...job, now }, policy, { deleted, attempt, maxReadBytes, isCopy, replaces });
       const skew = describeSkew(clocks);
       if (skew !== undefined) throw new Error(skew);
     });
@@ -100,7 +110,7 @@ async function requireOneHistory({ store, timeline, signal }: Job): Promise<void
 async function apply(
   job: Job,
   policy: RetentionPolicy,
-  { deleted, attempt, maxReadBytes, replaces }: Run,
+  { deleted, attempt, maxReadBytes, isCopy, replaces }: Run,
 ): Promise<void> {
   const { store, timeline, signal } = job;
   const records = await readRecords(store, timeline, ['retention', 'origin'], { signal });
@@ -118,7 +128,8 @@ async function apply(
   const plan = await read(earlier.toSorted((a, b) => a.manifest.id.localeCompare(b.manifest.id)));
   let mayDelete = false;
   await attempt(async () => {
-    mayDelete = await checkSuccessors(job, plan.successors, maxReadBytes);
+    const successors = plan.successors.map((it) => (isCopy ? { ...it, verified: null } : it));
+    mayDelete = await checkSuccessors(job, successors, maxReadBytes);
   });
   for (const backup of mayDelete ? plan.expired.slice(0, MAX_DELETIONS - deleted.size) : []) {
     await attempt(async () => {

@@ -296,10 +296,10 @@ test('a full second store is pruned, and one that refuses deletes is still curre
     const outcome = await world.copy({ windowMs: 1 }).catch((error) => error);
     assert.deepEqual(
       [
-        outcome.code ?? outcome.problem ?? outcome.warnings[0],
+        outcome.code ?? outcome.problem ?? outcome.retentionProblem,
         keysOf(world.second, /manifest/).length,
       ],
-      refused === 'put' ? [code, 2] : ['Retention has failed: refused', 6],
+      refused === 'put' ? [code, 2] : ['refused', 6],
     );
   }
 });
