@@ -107,6 +107,16 @@ describe('a recovery proof', () => {
       );
     });
 
+  it('no longer counts once its Backup is found damaged', async () => {
+    await using world = await proving();
+    await prove(world, 'b', 'Proven', 'a');
+    await verifyAgain(world, 'a', '1', 'Failed');
+    const { from } = (await statusOf(world)).recoveryProof;
+    assert.equal(from, world.backup('b').status.consistentAt);
+    await verifyAgain(world, 'b', '1', 'Failed');
+    assert.equal((await statusOf(world)).status, 'Unknown');
+  });
+
   it('is overdue if it never finishes, and stops when it is disabled', async () => {
     await using world = await proving();
     await statusOf(world);
@@ -146,7 +156,8 @@ describe('a recovery proof', () => {
     }
     await store(world, 'c');
     await prove(world, 'c', 'Skipped', 'b');
-    assert.equal((await statusOf(world)).reason, 'ProofIncomplete');
+    const { reason, metrics } = await statusOf(world);
+    assert.deepEqual([reason, metrics.proof_failed], ['ProofIncomplete', 0]);
     await store(world, 'd');
     await prove(world, 'd', 'Proven', 'c');
     assert.match((await statusOf(world)).message, /is proven.*proof of the Backup b failed/);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BACKUPS } from '@radondb/kube/resources';
+import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Registry } from 'prom-client';
 import { ClusterBackups } from '../../src/kinds/backup/cluster-backups.ts';
 import { registerBackupMetrics } from '../../src/kinds/backup/metrics.ts';
 import { expiredSnapshots } from '../../src/kinds/backup/snapshot-plan.ts';
 import { planSchedule } from '../../src/kinds/backup-schedule/plan.ts';
-import { BackupWorld } from './world.ts';
+import { BackupWorld, named } from './world.ts';
 
 const dayOf = (day) => new Date(Date.UTC(2026, 0, day, 2)).toISOString();
 
@@ -31,10 +31,18 @@ test('a problem of retention is a condition and a metric until a run has none', 
   const retention = { deleted: [], problem, warning: 'The lock is short' };
   await world.finish('a', { ...world.successOf('a'), retention });
   assert.equal(world.backup('a').status.retention.warning, retention.warning);
+  world.nowMs += 25 * 3_600_000;
+  await world.settle();
+  assert.equal(world.job('a').request.task.kind, 'retain');
+  assert.deepEqual(await seen(), ['It grows.', '1']);
+  await world.finish('a', { retention });
   await world.addBackup('b', { verify: false });
   assert.deepEqual(await seen(), ['It grows.', '1']);
   await world.finish('b');
   assert.deepEqual(await seen(), [undefined, '0']);
+  const backupCopy = { location: 'second', retentionProblem: 'denied' };
+  await world.setStatus(MYSQL_CLUSTERS, named('demo'), { backupCopy });
+  assert.deepEqual(await seen(), ['In the second store: denied.', '1']);
 });
 
 test('a schedule takes a backup every night after the clock was ahead', () => {

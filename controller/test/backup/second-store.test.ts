@@ -43,7 +43,7 @@ async function aCluster(t, backup = {}) {
         objects: new Map([[objectKey('ConfigMap', 'demo-config'), { metadata: {}, data }]]),
       };
       const { status, act } = await prepareSecondStore(
-        await world.deps(),
+        { ...(await world.deps()), ...given.deps },
         observation,
         given.status,
         signal,
@@ -247,4 +247,17 @@ test('the metrics follow the status', async () => {
     );
     assert.deepEqual(values, [Number(status === 'True'), seconds]);
   }
+});
+
+test('a refused request does not fail the reconcile, and its cause is reported', async (t) => {
+  const { given, settle } = await aCluster(t);
+  const refuse = () => Promise.reject(new Error('exceeded quota'));
+  const notes = [];
+  given.deps = { client: { create: refuse }, events: { record: ({ note }) => notes.push(note) } };
+  assert.match((await settle()).message, /see the events/);
+  assert.match(notes[0], /Cannot create the Job demo-backup-copy: exceeded quota/);
+  given.deps = {};
+  await settle();
+  given.deps = { client: { list: refuse } };
+  assert.match((await settle()).message, /exceeded quota/);
 });

@@ -50,9 +50,11 @@ export class ClusterBackups {
     const { condition, ...proof } = cluster.spec.backup.proveRecovery
       ? proofStatus(cluster.spec.backup, current, before, now())
       : { condition: undefined };
-    const added = [draft, ...retentionProblems(current), ...(condition ? [condition] : [])].map(
-      (it) => stamped(it, before?.conditions, metadata.generation, now()),
-    );
+    const added = [
+      draft,
+      ...retentionProblems(current, before),
+      ...(condition ? [condition] : []),
+    ].map((it) => stamped(it, before?.conditions, metadata.generation, now()));
     return { ...status, ...proof, conditions: [...(status.conditions ?? []), ...added] };
   }
 

@@ -109,9 +109,11 @@ function valuesOf(caches: Caches, key: string): Values | null {
     (of) => of.findLast((it) => it?.verification)?.verification?.outcome,
   );
   const proof = cluster.object.status?.recoveryProof;
+  // A Job that cannot finish says nothing about the data. The deadline covers it.
+  const concluded = current.filter(({ status }) => status?.proof?.outcome !== 'Incomplete');
   return {
     ...(proof && {
-      proofFailed: Number(openFailure(current) !== undefined),
+      proofFailed: Number(openFailure(concluded) !== undefined),
       proofDeadline: proofDeadlineMs(cluster.spec.backup, proof) / 1_000,
       provenUntil: seconds(proof.until),
       restoreTime: proof.restoreSeconds ?? 0,
@@ -120,7 +122,7 @@ function valuesOf(caches: Caches, key: string): Values | null {
     maxAge: maxAgeMs(cluster.spec.backup) / 1_000,
     size: newest?.storedBytes ?? 0,
     duration: seconds(newest?.completedAt) - seconds(newest?.startedAt),
-    retention: retentionProblems(current).length,
+    retention: retentionProblems(current, cluster.object.status).length,
     failed: Number(methods.some((of) => of.findLast((it) => it?.completedAt)?.failure)),
     unverified: Number(outcomes.some((it) => isFailure(it) || it === 'Incomplete')),
   };

@@ -190,7 +190,9 @@ function start(
   const jobs = (status.jobs ?? 0) + 1;
   const request = backup.metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
   const at = new Date(nowMs).toISOString();
-  const retention = { deleted: status.retention?.deleted ?? [], at, digest: upkeepDigest(seen) };
+  // An earlier problem stays until this run has a result, so that its alert is not interrupted.
+  const { deleted = [], problem } = status.retention ?? {};
+  const retention = { deleted, ...(problem && { problem }), at, digest: upkeepDigest(seen) };
   const isCopy = copiesData(backup, task);
   const started = {
     ...status,

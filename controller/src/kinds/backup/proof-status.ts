@@ -1,8 +1,8 @@
 /** The condition RecoveryProven and `status.recoveryProof` follow from the Backups. Pure. */
 import type { MysqlClusterStatus } from '@radondb/api';
-import { describeProof, RECOVERY_PROVEN } from '@radondb/api/status';
+import { describeProof, isLostFromStore, RECOVERY_PROVEN } from '@radondb/api/status';
 import type { BackupProof, ClusterBackupSpec, RecoveryProof } from '@radondb/api/v1';
-import type { StoredBackup } from '../stored-backups.ts';
+import { isUsable, type StoredBackup } from '../stored-backups.ts';
 import { type ConditionDraft, sentence } from './conditions.ts';
 import { maxAgeMs } from './protection.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
@@ -26,7 +26,8 @@ export function proofStatus(
   const { awaitedSince, until } = before?.recoveryProof ?? {};
   // A proof stays overdue when the last proven Backup expires.
   const wasOverdue = conditionOf(before, RECOVERY_PROVEN)?.reason === R.proofOverdue;
-  const recoveryProof = latestProof(current) ?? {
+  const usable = current.filter((it) => isUsable(it) && !isLostFromStore(it.status, before));
+  const recoveryProof = latestProof(usable) ?? {
     awaitedSince: awaitedSince ?? (wasOverdue ? until : undefined) ?? new Date(nowMs).toISOString(),
   };
   const verdict = verdictOf(settings, current, recoveryProof, nowMs);
@@ -59,7 +60,7 @@ function latestProof(current: readonly StoredBackup[]): RecoveryProof | undefine
   if (last === undefined) return undefined;
   const first = proven.reduceRight((later, it) => (it.id === later.base ? it : later));
   // Retention may have deleted the backup from which the oldest proof started.
-  const isBaseKept = first === last || current.some(({ status }) => status?.id === first.base);
+  const isBaseKept = current.some(({ status }) => status?.id === first.base);
   const from = (isBaseKept ? first.from : first.consistentAt) ?? '';
   const { consistentAt: until = '', restoreSeconds = 0, resources = '' } = last;
   return { from, until, restoreSeconds, resources };
@@ -90,7 +91,11 @@ function verdictOf(
   }
   const period = describeProof(proof);
   if (period === null || obstacle !== null)
-    return { status: 'Unknown', reason: R.notProven, message: obstacle ?? 'No proof has ended.' };
+    return {
+      status: 'Unknown',
+      reason: R.notProven,
+      message: obstacle ?? 'No usable Backup has a proof.',
+    };
   const earlier = current.findLast(({ status }) => hasFailed(status?.proof))?.metadata.name;
   const note = earlier === undefined ? '' : ` The earlier proof of the Backup ${earlier} failed.`;
   return { status: 'True', reason: R.proven, message: `Recovery is proven from ${period}.${note}` };

@@ -48,6 +48,7 @@ export function backupCopied(
 
 function activityOf({ cluster, job }: CopyObservation, isAwaited: boolean): string {
   if (cluster.spec.paused) return 'No copy starts while the cluster is paused.';
+  if (job === undefined && isAwaited) return 'If no Job starts, see the events of the cluster.';
   if (job?.state.state === 'starting' && isAwaited) return sentence(job.state.why);
   const progress = job?.state.state === 'running' ? job.state.progress : undefined;
   const { message, bytesDone = 0, bytesTotal } = progress ?? {};

@@ -12,6 +12,7 @@ import {
   unless,
 } from '@radondb/kube';
 import { JOBS, MYSQL_CLUSTERS, PODS, SERVICE_ACCOUNTS } from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
 import { type JobRun, jobRunOf } from '../backup/job-run.ts';
 import { BACKUP_REASONS } from '../backup/reasons.ts';
 import { type BackupDeps, FIELD_MANAGER } from '../backup/reconcile.ts';
@@ -29,7 +30,7 @@ import { backupCopied, COPY_REASONS } from './condition.ts';
 import { copyJob, copyJobName, runOf } from './job.ts';
 import { type CopyObservation, planSecondStore } from './plan.ts';
 
-type Deps = Pick<BackupDeps, 'client' | 'read' | 'backups' | 'progress' | 'operator'>;
+type Deps = Pick<BackupDeps, 'client' | 'events' | 'read' | 'backups' | 'progress' | 'operator'>;
 type Obstacle = Pick<ConditionDraft, 'reason' | 'message'>;
 
 export interface SecondStoreStep {
@@ -65,7 +66,10 @@ export async function prepareSecondStore(
     ...settings,
     status,
     backups: backupsOf(deps.backups, key),
-    job: job && { run: runOf(job, uid), state: await observeJob(deps, job, nowMs, signal) },
+    job: job && {
+      run: runOf(job, uid),
+      state: await observeJob(deps, job, nowMs, signal).catch(unobserved),
+    },
     nowMs,
   };
   const { status: backupCopy, step } = planSecondStore(seen);
@@ -81,7 +85,12 @@ export async function prepareSecondStore(
     const image = agentImageFor(name, observation.objects, deps.operator.agentImage);
     await deps.client
       .create(JOBS, copyJob(seen, step, image), { signal, fieldManager: FIELD_MANAGER })
-      .catch(unless(isAlreadyExists));
+      .catch(unless(isAlreadyExists))
+      .catch((error: unknown) => {
+        const note = `Cannot create the Job ${copyJobName(name)}: ${messageOf(error)}`;
+        const reason = COPY_REASONS.pending;
+        deps.events.record({ regarding: object, type: 'Warning', reason, action: 'Create', note });
+      });
     return false;
   };
   return { status: { ...withCondition(backupCopied(seen, backupCopy)), backupCopy }, act };
@@ -125,6 +134,11 @@ async function observeJob(
   const run = jobRunOf(job, pod, nowMs, false);
   const progress = run.state === 'running' ? await progressAt(run.podIp, signal) : undefined;
   return run.state === 'running' && progress !== undefined ? { ...run, progress } : run;
+}
+
+/** The rest of the cluster's reconcile must not depend on the copy. */
+function unobserved(error: unknown): JobRun {
+  return { state: 'starting', why: `Cannot read the pod of the copy Job: ${messageOf(error)}` };
 }
 
 async function deleteJob(

@@ -42,7 +42,7 @@ export function whyNotEmpty(
     const problem = `${start}, and the second store cannot be read: ${message}`;
     return { phase: 'Failed', reason: unreadable, message: problem };
   }
-  const advice = `To restore that data, remove spec.bootstrap.restore.optional, and set spec.bootstrap.restore.from.cluster.name to ${name} and from.store to the second store`;
+  const advice = `To restore that data, remove spec.bootstrap.restore.optional, and set spec.bootstrap.restore.from.cluster.name to ${name} and from.store to the second store. Use read-only credentials there, because a member receives them`;
   const problem = `${start}, but the second store has, so the cluster does not start empty. ${advice}.`;
   return { phase: 'Failed', reason, message: problem };
 }
