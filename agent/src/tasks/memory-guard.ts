@@ -71,7 +71,7 @@ class MemoryWatch {
   async #check(session: Session): Promise<void> {
     const { log, clock, disconnections, view } = this.#context;
     if (!this.#hasCheckedInstruments && !(await isMemoryCounted(session)))
-      log.warn('the memory guard cannot work, because the memory/sql instruments are disabled');
+      log.warn({}, 'the memory guard cannot work, because the memory/sql instruments are disabled');
     this.#hasCheckedInstruments = true;
     const limitBytes = this.#cgroup.limitBytes() ?? this.#usage.limitBytes;
     if (limitBytes !== this.#usage.limitBytes) this.#usage = new MemoryUsage(limitBytes);
