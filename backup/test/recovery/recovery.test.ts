@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
 import { it } from 'node:test';
+import { promisify } from 'node:util';
 import { testSeed } from '../../../test/support/seed.ts';
-import { BUGS, plantBugs, selectBug } from './planted.ts';
+import { runLife } from './life.ts';
+import { BUGS } from './planted.ts';
 
 const SEEDS = 10;
-/** How far the search goes if a change of the model has moved a bug away from its seed. */
-const MOST_SEEDS = 3_000;
-
-plantBugs();
-const { runLife } = await import('./life.ts');
 
 it('every point that is called recoverable yields its state', async () => {
   const first = testSeed();
@@ -21,15 +20,9 @@ it('every point that is called recoverable yields its state', async () => {
   assert.ok(restores > SEEDS);
 });
 
-for (const [name, [, , , rule, first]] of Object.entries(BUGS)) {
-  it(`the checker notices that ${name}`, async (t) => {
-    t.after(() => selectBug(undefined));
-    selectBug(name);
-    let seed = first;
-    for (; !rule.test((await runLife(seed)).violation?.message); seed += 1)
-      assert.ok(seed < first + MOST_SEEDS, 'no seed reveals the bug');
-    if (seed !== first) t.diagnostic(`set its seed to ${seed} in planted.ts`);
-    selectBug(undefined);
-    assert.equal((await runLife(seed)).violation, undefined);
-  });
-}
+it('the checker notices each planted bug', async (t) => {
+  const args = ['--conditions=@radondb/source', join(import.meta.dirname, 'find-planted.ts')];
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  t.diagnostic(stdout);
+  for (const name of Object.keys(BUGS)) assert.ok(stdout.includes(name), name);
+});
