@@ -104,7 +104,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 snapshot:
                   type: object
                   description: Takes a VolumeSnapshot of a replica's volume instead of copying its data to the store. Snapshots do not replace backups in the store.
@@ -116,7 +115,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 verify:
                   type: boolean
                   default: true
@@ -732,7 +730,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 schedule:
                   type: string
                   maxLength: 256
@@ -740,7 +737,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                       message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                      reason: FieldValueInvalid
                 timeZone:
                   type: string
                   maxLength: 64
@@ -749,7 +745,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                       message: must be a time zone name such as Europe/Berlin
-                      reason: FieldValueInvalid
                 suspend:
                   type: boolean
                   default: false
@@ -765,7 +760,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 verify:
                   type: boolean
                   default: true
@@ -788,7 +782,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days
-                          reason: FieldValueInvalid
             status:
               type: object
               description: Observed state of the schedule.
@@ -1039,7 +1032,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1062,7 +1054,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                         scaleInDelay:
                           type: string
                           maxLength: 32
@@ -1071,7 +1062,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                         drainTimeout:
                           type: string
                           maxLength: 32
@@ -1080,7 +1070,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                     delay:
                       type: string
                       maxLength: 32
@@ -1089,7 +1078,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")
                           message: must be a duration of whole seconds like 30s, 10m or 6h
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(s|m|h)){1,3}$') || duration(self) <= duration('720h')"
                           message: "must be at most 720h: unapplied relay logs are kept on the volume"
                           reason: FieldValueInvalid
@@ -1124,7 +1112,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1138,7 +1125,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1161,7 +1147,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1175,7 +1160,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1203,7 +1187,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
                           message: must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…
-                          reason: FieldValueInvalid
                     config:
                       type: object
                       maxProperties: 300
@@ -1241,7 +1224,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1255,7 +1237,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1278,7 +1259,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1292,7 +1272,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -1324,7 +1303,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: must be an amount of bytes like 500Mi or 20Gi
-                          reason: FieldValueInvalid
                         - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0"
                           message: must be at least 1Gi
                           reason: FieldValueInvalid
@@ -1336,7 +1314,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     expand:
                       type: object
                       required:
@@ -1351,7 +1328,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([1-8][0-9]|90)%$")
                               message: must be a percentage from 10% to 90%
-                              reason: FieldValueInvalid
                         step:
                           type: string
                           maxLength: 8
@@ -1360,7 +1336,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[1-9][0-9]{0,2}%$|^[1-9][0-9]{0,5}(Gi|Ti)$")
                               message: must be a percentage like 20%, or a whole number of Gi or Ti
-                              reason: FieldValueInvalid
                         maximum:
                           type: string
                           maxLength: 32
@@ -1368,7 +1343,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
-                              reason: FieldValueInvalid
                     labels:
                       type: object
                       maxProperties: 64
@@ -1376,7 +1350,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -1386,7 +1359,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     annotations:
                       type: object
                       maxProperties: 64
@@ -1394,7 +1366,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -1428,7 +1399,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
                             message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
-                            reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -1436,7 +1406,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours or minutes, like 168h or 30m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m')"
                           message: must be at least 1m
                           reason: FieldValueInvalid
@@ -1472,7 +1441,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 1m30s or 500ms
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
                               message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
                               reason: FieldValueInvalid
@@ -1496,7 +1464,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 1s, 30s or 500ms
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('500ms')"
                               message: "must be at least 500ms: a shorter backlog cannot be measured reliably"
                               reason: FieldValueInvalid
@@ -1508,7 +1475,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 30s, 1m30s or 500ms
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
                           message: "must be at least 1s: members are polled twice a second"
                           reason: FieldValueInvalid
@@ -1530,7 +1496,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 30s, 1m30s or 10m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
                           message: must be at least 30s, so that a restart is not mistaken for a lost member
                           reason: FieldValueInvalid
@@ -1557,7 +1522,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 10m or 1h
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('10s')"
                               message: must be at least 10s, so that a node that registers again is not mistaken for a lost one
                               reason: FieldValueInvalid
@@ -1593,7 +1557,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                 message: must be the name of a voter, such as demo-0
-                                reason: FieldValueInvalid
                         zones:
                           type: array
                           x-kubernetes-list-type: set
@@ -1606,7 +1569,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
                                 message: must be the name of a zone, such as eu-west-1a
-                                reason: FieldValueInvalid
                     nonPromotable:
                       type: object
                       description: Voters that should not be the primary. One that has to be elected hands over as soon as another voter can take over.
@@ -1623,7 +1585,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                 message: must be the name of a voter, such as demo-0
-                                reason: FieldValueInvalid
                         zones:
                           type: array
                           x-kubernetes-list-type: set
@@ -1636,7 +1597,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
                                 message: must be the name of a zone, such as eu-west-1a
-                                reason: FieldValueInvalid
                     switchBack:
                       type: object
                       description: The switchover to a preferred voter. It waits for the maintenance window.
@@ -1653,7 +1613,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                 maintenance:
                   type: object
                   required:
@@ -1668,7 +1627,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                           message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                          reason: FieldValueInvalid
                     duration:
                       type: string
                       maxLength: 32
@@ -1676,7 +1634,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 2h or 1h30m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m') && duration(self) <= duration('168h')"
                           message: must be between 1m and 168h
                           reason: FieldValueInvalid
@@ -1688,7 +1645,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
-                          reason: FieldValueInvalid
                 verify:
                   type: object
                   required:
@@ -1702,7 +1658,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                           message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                          reason: FieldValueInvalid
                     timeZone:
                       type: string
                       maxLength: 64
@@ -1711,7 +1666,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
-                          reason: FieldValueInvalid
                     loadPercent:
                       type: integer
                       minimum: 1
@@ -1750,14 +1704,12 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                   message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                  reason: FieldValueInvalid
                               additionalProperties:
                                 type: string
                                 maxLength: 63
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                    reason: FieldValueInvalid
                             matchExpressions:
                               type: array
                               maxItems: 16
@@ -1783,7 +1735,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                                   operator:
                                     enum:
                                       - In
@@ -1803,7 +1754,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                           message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                          reason: FieldValueInvalid
                     sharedSchemas:
                       type: array
                       maxItems: 128
@@ -1853,7 +1803,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1864,7 +1813,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1874,7 +1822,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1893,7 +1840,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1918,7 +1864,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1929,7 +1874,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1939,7 +1883,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1958,7 +1901,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1988,7 +1930,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1999,7 +1940,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -2009,7 +1949,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -2028,7 +1967,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -2058,7 +1996,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -2069,7 +2006,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -2079,7 +2015,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -2098,7 +2033,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -2188,7 +2122,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -2199,7 +2132,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -2209,7 +2141,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -2228,7 +2159,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -2247,7 +2177,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -2287,7 +2216,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -2298,7 +2226,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -2308,7 +2235,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -2327,7 +2253,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -2366,14 +2291,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -2399,7 +2322,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -2419,7 +2341,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -2431,14 +2352,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -2464,7 +2383,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -2484,7 +2402,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -2526,14 +2443,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -2559,7 +2474,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -2579,7 +2493,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -2591,14 +2504,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -2624,7 +2535,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -2644,7 +2554,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -2686,14 +2595,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -2719,7 +2626,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -2739,7 +2645,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -2751,14 +2656,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -2784,7 +2687,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -2804,7 +2706,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -2848,7 +2749,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         key:
                           type: string
                           maxLength: 253
@@ -2868,7 +2768,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         key:
                           type: string
                           maxLength: 253
@@ -2905,7 +2804,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                     certManager:
                       type: object
                       required:
@@ -2925,7 +2823,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             kind:
                               type: string
                               maxLength: 63
@@ -2933,7 +2830,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Z][A-Za-z0-9]*$")
                                   message: must be a kind, such as Issuer or ClusterIssuer
-                                  reason: FieldValueInvalid
                             group:
                               type: string
                               maxLength: 253
@@ -2941,7 +2837,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                 backup:
                   type: object
                   required:
@@ -2974,7 +2869,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                   message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -2982,7 +2876,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -2990,7 +2883,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                  reason: FieldValueInvalid
                             region:
                               type: string
                               maxLength: 64
@@ -2998,7 +2890,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                   message: must be a region such as eu-central-1
-                                  reason: FieldValueInvalid
                             pathStyle:
                               type: boolean
                               description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -3009,7 +2900,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             caSecret:
                               type: string
                               maxLength: 253
@@ -3017,7 +2907,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             serverSideEncryption:
                               enum:
                                 - AES256
@@ -3031,7 +2920,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                   message: must be the ID, alias or ARN of a KMS key
-                                  reason: FieldValueInvalid
                         azure:
                           type: object
                           required:
@@ -3051,7 +2939,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]{3,24}$")
                                   message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                  reason: FieldValueInvalid
                             container:
                               type: string
                               minLength: 3
@@ -3060,7 +2947,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                   message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -3068,7 +2954,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -3076,7 +2961,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                   message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -3084,7 +2968,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         gcs:
                           type: object
                           required:
@@ -3103,7 +2986,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                   message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -3111,7 +2993,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -3119,7 +3000,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -3127,7 +3007,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         volume:
                           type: object
                           required:
@@ -3141,7 +3020,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             path:
                               type: string
                               maxLength: 256
@@ -3149,7 +3027,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                     serviceAccountAnnotations:
                       type: object
                       maxProperties: 64
@@ -3157,7 +3034,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 16384
@@ -3193,7 +3069,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                       message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -3201,7 +3076,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -3209,7 +3083,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                       message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                      reason: FieldValueInvalid
                                 region:
                                   type: string
                                   maxLength: 64
@@ -3217,7 +3090,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                       message: must be a region such as eu-central-1
-                                      reason: FieldValueInvalid
                                 pathStyle:
                                   type: boolean
                                   description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -3228,7 +3100,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 caSecret:
                                   type: string
                                   maxLength: 253
@@ -3236,7 +3107,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 serverSideEncryption:
                                   enum:
                                     - AES256
@@ -3250,7 +3120,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                       message: must be the ID, alias or ARN of a KMS key
-                                      reason: FieldValueInvalid
                             azure:
                               type: object
                               required:
@@ -3270,7 +3139,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]{3,24}$")
                                       message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                      reason: FieldValueInvalid
                                 container:
                                   type: string
                                   minLength: 3
@@ -3279,7 +3147,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                       message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -3287,7 +3154,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -3295,7 +3161,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                       message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                      reason: FieldValueInvalid
                                 credentialsSecret:
                                   type: string
                                   maxLength: 253
@@ -3303,7 +3168,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             gcs:
                               type: object
                               required:
@@ -3322,7 +3186,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                       message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -3330,7 +3193,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -3338,7 +3200,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                       message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                      reason: FieldValueInvalid
                                 credentialsSecret:
                                   type: string
                                   maxLength: 253
@@ -3346,7 +3207,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             volume:
                               type: object
                               required:
@@ -3360,7 +3220,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 path:
                                   type: string
                                   maxLength: 256
@@ -3368,7 +3227,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                         recoveryWindow:
                           type: string
                           maxLength: 32
@@ -3377,7 +3235,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration in hours, such as 168h for 7 days
-                              reason: FieldValueInvalid
                         serviceAccountAnnotations:
                           type: object
                           maxProperties: 64
@@ -3385,7 +3242,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -3405,7 +3261,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 500ms, 10s or 1m
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('100ms') && duration(self) <= duration('1m')"
                               message: must be between 100ms and 1m
                               reason: FieldValueInvalid
@@ -3427,7 +3282,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^age1[02-9ac-hj-np-z]{58}$")
                                 message: "must be an age public key: the line of age-keygen that has age1…"
-                                reason: FieldValueInvalid
                         identitySecret:
                           type: string
                           maxLength: 253
@@ -3435,7 +3289,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                     job:
                       type: object
                       description: Settings for the Jobs that take and verify backups.
@@ -3471,7 +3324,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3485,7 +3337,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3508,7 +3359,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3522,7 +3372,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3534,14 +3383,12 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 63
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         storageClassName:
                           type: string
                           minLength: 1
@@ -3550,7 +3397,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
-                              reason: FieldValueInvalid
                         maxBandwidth:
                           type: string
                           maxLength: 32
@@ -3558,7 +3404,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
-                              reason: FieldValueInvalid
                             - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Mi')) >= 0"
                               message: must be at least 1Mi
                               reason: FieldValueInvalid
@@ -3576,7 +3421,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days
-                          reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -3585,7 +3429,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 2h, 26h or 170h
-                          reason: FieldValueInvalid
                 bootstrap:
                   type: object
                   x-kubernetes-validations:
@@ -3631,7 +3474,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                       message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-", beginning with a letter and not ending with "-"'
-                                      reason: FieldValueInvalid
                                 namespace:
                                   type: string
                                   maxLength: 63
@@ -3639,7 +3481,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                                       message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                                      reason: FieldValueInvalid
                             backupRef:
                               type: object
                               required:
@@ -3653,7 +3494,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             store:
                               type: object
                               description: The store to read. Defaults to the store of the source cluster if that exists in this namespace, and otherwise to the store of the restored cluster.
@@ -3680,7 +3520,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                           message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -3688,7 +3527,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -3696,7 +3534,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                           message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                          reason: FieldValueInvalid
                                     region:
                                       type: string
                                       maxLength: 64
@@ -3704,7 +3541,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                           message: must be a region such as eu-central-1
-                                          reason: FieldValueInvalid
                                     pathStyle:
                                       type: boolean
                                       description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -3715,7 +3551,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     caSecret:
                                       type: string
                                       maxLength: 253
@@ -3723,7 +3558,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     serverSideEncryption:
                                       enum:
                                         - AES256
@@ -3737,7 +3571,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                           message: must be the ID, alias or ARN of a KMS key
-                                          reason: FieldValueInvalid
                                 azure:
                                   type: object
                                   required:
@@ -3757,7 +3590,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]{3,24}$")
                                           message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                          reason: FieldValueInvalid
                                     container:
                                       type: string
                                       minLength: 3
@@ -3766,7 +3598,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                           message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -3774,7 +3605,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -3782,7 +3612,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                           message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                          reason: FieldValueInvalid
                                     credentialsSecret:
                                       type: string
                                       maxLength: 253
@@ -3790,7 +3619,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                 gcs:
                                   type: object
                                   required:
@@ -3809,7 +3637,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                           message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -3817,7 +3644,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -3825,7 +3651,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                           message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                          reason: FieldValueInvalid
                                     credentialsSecret:
                                       type: string
                                       maxLength: 253
@@ -3833,7 +3658,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                 volume:
                                   type: object
                                   required:
@@ -3847,7 +3671,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     path:
                                       type: string
                                       maxLength: 256
@@ -3855,7 +3678,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                             asOf:
                               type: string
                               maxLength: 40
@@ -3863,7 +3685,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                                   message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                                  reason: FieldValueInvalid
                             timeline:
                               type: string
                               maxLength: 63
@@ -3871,7 +3692,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                                   message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                                  reason: FieldValueInvalid
                             backup:
                               type: string
                               maxLength: 32
@@ -3879,7 +3699,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$")
                                   message: must be a backup ID such as 20260314T020000Z-5f3a9c1e
-                                  reason: FieldValueInvalid
                             identitySecret:
                               type: string
                               maxLength: 253
@@ -3887,7 +3706,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         to:
                           type: object
                           description: The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.
@@ -3903,7 +3721,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                                   message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                                  reason: FieldValueInvalid
                             beforeGtid:
                               type: string
                               maxLength: 96
@@ -3911,7 +3728,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                                   message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                                  reason: FieldValueInvalid
                             afterGtid:
                               type: string
                               maxLength: 96
@@ -3919,7 +3735,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                                   message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                                  reason: FieldValueInvalid
                             end:
                               enum:
                                 - archive
@@ -3936,7 +3751,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                               message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                              reason: FieldValueInvalid
                     migrate:
                       type: object
                       required:
@@ -3951,7 +3765,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9._]*[A-Za-z0-9])?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$")
                               message: must be a host name or an IP address, without a port
-                              reason: FieldValueInvalid
                         port:
                           type: integer
                           minimum: 1
@@ -3964,7 +3777,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         tls:
                           enum:
                             - Disabled
@@ -3990,7 +3802,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
                                     message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
-                                    reason: FieldValueInvalid
                             exclude:
                               type: array
                               x-kubernetes-list-type: set
@@ -4004,7 +3815,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
                                     message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
-                                    reason: FieldValueInvalid
                             renameRadondbTo:
                               type: string
                               maxLength: 64
@@ -4012,7 +3822,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z][a-z0-9_]*$")
                                   message: must be 1 to 64 of lowercase letters, digits and "_", beginning with a letter
-                                  reason: FieldValueInvalid
                 migration:
                   type: object
                   description: Controls spec.bootstrap.migrate.
@@ -4079,7 +3888,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                     peer:
                       type: object
                       required:
@@ -4093,7 +3901,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                              reason: FieldValueInvalid
                         address:
                           type: string
                           maxLength: 260
@@ -4101,7 +3908,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$")
                               message: must be HOST:PORT, such as shop-link.west.example.com:7443
-                              reason: FieldValueInvalid
                     secretName:
                       type: string
                       maxLength: 253
@@ -4109,7 +3915,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                     active:
                       type: string
                       maxLength: 40
@@ -4117,7 +3922,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                     term:
                       type: integer
                       minimum: 1
@@ -4173,7 +3977,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -4196,7 +3999,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
                               message: must be the name of an image, such as docker.io/prom/mysqld-exporter:v0.18.0
-                              reason: FieldValueInvalid
                         collectors:
                           type: array
                           maxItems: 16
@@ -4247,7 +4049,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -4261,7 +4062,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -4279,7 +4079,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -4293,7 +4092,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -4328,7 +4126,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 1s, 500ms or 0s
-                              reason: FieldValueInvalid
                     audit:
                       type: object
                       description: The audit log.
@@ -4347,7 +4144,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -4357,7 +4153,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     annotations:
                       type: object
                       maxProperties: 64
@@ -4365,7 +4160,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -4379,14 +4173,12 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     affinity:
                       type: object
                       description: Scheduling constraints for members, as in the affinity field of a pod.
@@ -4440,7 +4232,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4462,7 +4253,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
@@ -4499,7 +4289,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
-                                                    reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -4550,7 +4339,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4572,7 +4360,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
@@ -4609,7 +4396,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
-                                                    reason: FieldValueInvalid
                         podAffinity:
                           type: object
                           description: Pod affinity rules.
@@ -4636,14 +4422,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -4669,7 +4453,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4689,7 +4472,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     description: Label selector for the namespaces of those pods.
@@ -4701,14 +4483,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -4734,7 +4514,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4754,7 +4533,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
@@ -4772,7 +4550,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -4807,14 +4584,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4840,7 +4615,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4860,7 +4634,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         description: Label selector for the namespaces of those pods.
@@ -4872,14 +4645,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4905,7 +4676,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4925,7 +4695,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
@@ -4943,7 +4712,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                             message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                         podAntiAffinity:
                           type: object
                           description: Pod anti-affinity rules.
@@ -4970,14 +4738,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -5003,7 +4769,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -5023,7 +4788,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     description: Label selector for the namespaces of those pods.
@@ -5035,14 +4799,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -5068,7 +4830,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -5088,7 +4849,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
@@ -5106,7 +4866,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -5141,14 +4900,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -5174,7 +4931,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -5194,7 +4950,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         description: Label selector for the namespaces of those pods.
@@ -5206,14 +4961,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -5239,7 +4992,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -5259,7 +5011,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
@@ -5277,7 +5028,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                             message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                     tolerations:
                       type: array
                       maxItems: 32
@@ -5308,7 +5058,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                 message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                reason: FieldValueInvalid
                           operator:
                             enum:
                               - Equal
@@ -5322,7 +5071,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                           effect:
                             enum:
                               - NoSchedule
@@ -5364,7 +5112,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                 message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                reason: FieldValueInvalid
                           whenUnsatisfiable:
                             enum:
                               - DoNotSchedule
@@ -5388,7 +5135,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a PriorityClass: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     imagePullSecrets:
                       type: array
                       maxItems: 8
@@ -5407,7 +5153,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                 message: must be lower case letters, digits, "-" and "."
-                                reason: FieldValueInvalid
                     imagePullPolicy:
                       enum:
                         - Always
@@ -5503,7 +5248,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                         message: must be lower case letters, digits, "-" and "."
-                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     maxLength: 253
@@ -5526,7 +5270,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                         message: must be lower case letters, digits, "-" and "."
-                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     maxLength: 253
@@ -5589,7 +5332,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                                     message: must be an amount of bytes like 500Mi or 20Gi
-                                    reason: FieldValueInvalid
                           configMap:
                             type: object
                             required:
@@ -5603,7 +5345,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 maxItems: 32
@@ -5647,7 +5388,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 maxItems: 32
@@ -5691,7 +5431,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               readOnly:
                                 type: boolean
                                 description: Whether all its mounts are read-only.
@@ -5821,7 +5560,6 @@ spec:
                                           x-kubernetes-validations:
                                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                               message: must be lower case letters, digits, "-" and "."
-                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           maxLength: 253
@@ -5844,7 +5582,6 @@ spec:
                                           x-kubernetes-validations:
                                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                               message: must be lower case letters, digits, "-" and "."
-                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           maxLength: 253
@@ -5892,7 +5629,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     optional:
                                       type: boolean
                                       description: Whether the pod starts without it.
@@ -5909,7 +5645,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     optional:
                                       type: boolean
                                       description: Whether the pod starts without it.
@@ -6146,7 +5881,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 16384
@@ -7570,7 +7304,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
@@ -7579,7 +7312,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                 name:
                   type: string
                   minLength: 1
@@ -7588,7 +7320,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                       message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                      reason: FieldValueInvalid
                 characterSet:
                   enum:
                     - utf8mb4
@@ -7644,7 +7375,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci
-                      reason: FieldValueInvalid
                 adopt:
                   type: boolean
                   description: Takes over an existing schema that no object owns. Its tables are not changed. Allowed only in the namespace of the cluster.
@@ -7826,7 +7556,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
@@ -7835,7 +7564,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                 user:
                   type: string
                   minLength: 1
@@ -7844,7 +7572,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
                       message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
-                      reason: FieldValueInvalid
                 hosts:
                   type: array
                   minItems: 1
@@ -7858,7 +7585,6 @@ spec:
                     x-kubernetes-validations:
                       - rule: self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")
                         message: "must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved"
-                        reason: FieldValueInvalid
                 grants:
                   type: array
                   maxItems: 64
@@ -7909,7 +7635,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z]+([ _][A-Za-z]+)*$")
                               message: must be one privilege, such as SELECT or SHOW VIEW
-                              reason: FieldValueInvalid
                             - rule: "!(self.lowerAscii() in ['super', 'system_variables_admin', 'session_variables_admin', 'persist_ro_variables_admin', 'service_connection_admin', 'binlog_admin', 'binlog_encryption_admin', 'optimize_local_table', 'shutdown', 'clone_admin', 'transaction_gtid_tag'])"
                               message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
                               reason: FieldValueForbidden
@@ -7942,7 +7667,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
-                            reason: FieldValueInvalid
                       table:
                         type: string
                         minLength: 1
@@ -7951,7 +7675,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                            reason: FieldValueInvalid
                       columns:
                         type: array
                         minItems: 1
@@ -7965,7 +7688,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                               message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                              reason: FieldValueInvalid
                       withGrantOption:
                         type: boolean
                         description: Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.
@@ -7999,7 +7721,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
-                          reason: FieldValueInvalid
                     subject:
                       type: string
                       minLength: 1
@@ -8008,7 +7729,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
-                          reason: FieldValueInvalid
                 limits:
                   type: object
                   description: Resource limits of the account.
@@ -8051,7 +7771,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     key:
                       type: string
                       minLength: 1
@@ -8061,7 +7780,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[-._a-zA-Z0-9]+$")
                           message: 'must be a key of a Secret: letters, digits, "-", "_" and "."'
-                          reason: FieldValueInvalid
                 connectionSecretName:
                   type: string
                   minLength: 1
@@ -8070,7 +7788,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                       message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
-                      reason: FieldValueInvalid
                 keepOldPassword:
                   type: string
                   maxLength: 32
@@ -8079,7 +7796,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                       message: must be a duration like 30m, 24h or 0s
-                      reason: FieldValueInvalid
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
                       message: must be at most 168h (one week)
                       reason: FieldValueInvalid
@@ -8309,7 +8025,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 clusterId:
                   type: string
                   maxLength: 63
@@ -8317,7 +8032,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                       message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                      reason: FieldValueInvalid
                 from:
                   type: object
                   description: The backups to restore. Defaults to the cluster's own.
@@ -8343,7 +8057,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-", beginning with a letter and not ending with "-"'
-                              reason: FieldValueInvalid
                         namespace:
                           type: string
                           maxLength: 63
@@ -8351,7 +8064,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                              reason: FieldValueInvalid
                     backupRef:
                       type: object
                       required:
@@ -8365,7 +8077,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                     store:
                       type: object
                       description: The store to read. Defaults to the store of the source cluster if that exists in this namespace, and otherwise to the store of the restored cluster.
@@ -8392,7 +8103,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                   message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -8400,7 +8110,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -8408,7 +8117,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                  reason: FieldValueInvalid
                             region:
                               type: string
                               maxLength: 64
@@ -8416,7 +8124,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                   message: must be a region such as eu-central-1
-                                  reason: FieldValueInvalid
                             pathStyle:
                               type: boolean
                               description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -8427,7 +8134,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             caSecret:
                               type: string
                               maxLength: 253
@@ -8435,7 +8141,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             serverSideEncryption:
                               enum:
                                 - AES256
@@ -8449,7 +8154,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                   message: must be the ID, alias or ARN of a KMS key
-                                  reason: FieldValueInvalid
                         azure:
                           type: object
                           required:
@@ -8469,7 +8173,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]{3,24}$")
                                   message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                  reason: FieldValueInvalid
                             container:
                               type: string
                               minLength: 3
@@ -8478,7 +8181,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                   message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -8486,7 +8188,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -8494,7 +8195,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                   message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -8502,7 +8202,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         gcs:
                           type: object
                           required:
@@ -8521,7 +8220,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                   message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -8529,7 +8227,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -8537,7 +8234,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -8545,7 +8241,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         volume:
                           type: object
                           required:
@@ -8559,7 +8254,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             path:
                               type: string
                               maxLength: 256
@@ -8567,7 +8261,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                     asOf:
                       type: string
                       maxLength: 40
@@ -8575,7 +8268,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                           message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                          reason: FieldValueInvalid
                     timeline:
                       type: string
                       maxLength: 63
@@ -8583,7 +8275,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                           message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                          reason: FieldValueInvalid
                     backup:
                       type: string
                       maxLength: 32
@@ -8591,7 +8282,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$")
                           message: must be a backup ID such as 20260314T020000Z-5f3a9c1e
-                          reason: FieldValueInvalid
                     identitySecret:
                       type: string
                       maxLength: 253
@@ -8599,7 +8289,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 to:
                   type: object
                   description: The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.
@@ -8615,7 +8304,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                           message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                          reason: FieldValueInvalid
                     beforeGtid:
                       type: string
                       maxLength: 96
@@ -8623,7 +8311,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                           message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                          reason: FieldValueInvalid
                     afterGtid:
                       type: string
                       maxLength: 96
@@ -8631,7 +8318,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                           message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                          reason: FieldValueInvalid
                     end:
                       enum:
                         - archive

@@ -103,7 +103,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 snapshot:
                   type: object
                   description: Takes a VolumeSnapshot of a replica's volume instead of copying its data to the store. Snapshots do not replace backups in the store.
@@ -115,7 +114,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 verify:
                   type: boolean
                   default: true

@@ -104,7 +104,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 schedule:
                   type: string
                   maxLength: 256
@@ -112,7 +111,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                       message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                      reason: FieldValueInvalid
                 timeZone:
                   type: string
                   maxLength: 64
@@ -121,7 +119,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                       message: must be a time zone name such as Europe/Berlin
-                      reason: FieldValueInvalid
                 suspend:
                   type: boolean
                   default: false
@@ -137,7 +134,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 verify:
                   type: boolean
                   default: true
@@ -160,7 +156,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days
-                          reason: FieldValueInvalid
             status:
               type: object
               description: Observed state of the schedule.

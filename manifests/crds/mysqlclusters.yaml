@@ -191,7 +191,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -214,7 +213,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                         scaleInDelay:
                           type: string
                           maxLength: 32
@@ -223,7 +221,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                         drainTimeout:
                           type: string
                           maxLength: 32
@@ -232,7 +229,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                     delay:
                       type: string
                       maxLength: 32
@@ -241,7 +237,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")
                           message: must be a duration of whole seconds like 30s, 10m or 6h
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(s|m|h)){1,3}$') || duration(self) <= duration('720h')"
                           message: "must be at most 720h: unapplied relay logs are kept on the volume"
                           reason: FieldValueInvalid
@@ -276,7 +271,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -290,7 +284,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -313,7 +306,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -327,7 +319,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -355,7 +346,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
                           message: must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…
-                          reason: FieldValueInvalid
                     config:
                       type: object
                       maxProperties: 300
@@ -393,7 +383,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -407,7 +396,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -430,7 +418,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -444,7 +431,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -476,7 +462,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: must be an amount of bytes like 500Mi or 20Gi
-                          reason: FieldValueInvalid
                         - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0"
                           message: must be at least 1Gi
                           reason: FieldValueInvalid
@@ -488,7 +473,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     expand:
                       type: object
                       required:
@@ -503,7 +487,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([1-8][0-9]|90)%$")
                               message: must be a percentage from 10% to 90%
-                              reason: FieldValueInvalid
                         step:
                           type: string
                           maxLength: 8
@@ -512,7 +495,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[1-9][0-9]{0,2}%$|^[1-9][0-9]{0,5}(Gi|Ti)$")
                               message: must be a percentage like 20%, or a whole number of Gi or Ti
-                              reason: FieldValueInvalid
                         maximum:
                           type: string
                           maxLength: 32
@@ -520,7 +502,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
-                              reason: FieldValueInvalid
                     labels:
                       type: object
                       maxProperties: 64
@@ -528,7 +509,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -538,7 +518,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     annotations:
                       type: object
                       maxProperties: 64
@@ -546,7 +525,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -580,7 +558,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
                             message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
-                            reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -588,7 +565,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours or minutes, like 168h or 30m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m')"
                           message: must be at least 1m
                           reason: FieldValueInvalid
@@ -624,7 +600,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 1m30s or 500ms
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
                               message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
                               reason: FieldValueInvalid
@@ -648,7 +623,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 1s, 30s or 500ms
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('500ms')"
                               message: "must be at least 500ms: a shorter backlog cannot be measured reliably"
                               reason: FieldValueInvalid
@@ -660,7 +634,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 30s, 1m30s or 500ms
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
                           message: "must be at least 1s: members are polled twice a second"
                           reason: FieldValueInvalid
@@ -682,7 +655,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 30s, 1m30s or 10m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
                           message: must be at least 30s, so that a restart is not mistaken for a lost member
                           reason: FieldValueInvalid
@@ -709,7 +681,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 10m or 1h
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('10s')"
                               message: must be at least 10s, so that a node that registers again is not mistaken for a lost one
                               reason: FieldValueInvalid
@@ -745,7 +716,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                 message: must be the name of a voter, such as demo-0
-                                reason: FieldValueInvalid
                         zones:
                           type: array
                           x-kubernetes-list-type: set
@@ -758,7 +728,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
                                 message: must be the name of a zone, such as eu-west-1a
-                                reason: FieldValueInvalid
                     nonPromotable:
                       type: object
                       description: Voters that should not be the primary. One that has to be elected hands over as soon as another voter can take over.
@@ -775,7 +744,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                 message: must be the name of a voter, such as demo-0
-                                reason: FieldValueInvalid
                         zones:
                           type: array
                           x-kubernetes-list-type: set
@@ -788,7 +756,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
                                 message: must be the name of a zone, such as eu-west-1a
-                                reason: FieldValueInvalid
                     switchBack:
                       type: object
                       description: The switchover to a preferred voter. It waits for the maintenance window.
@@ -805,7 +772,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                 maintenance:
                   type: object
                   required:
@@ -820,7 +786,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                           message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                          reason: FieldValueInvalid
                     duration:
                       type: string
                       maxLength: 32
@@ -828,7 +793,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 2h or 1h30m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m') && duration(self) <= duration('168h')"
                           message: must be between 1m and 168h
                           reason: FieldValueInvalid
@@ -840,7 +804,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
-                          reason: FieldValueInvalid
                 verify:
                   type: object
                   required:
@@ -854,7 +817,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                           message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                          reason: FieldValueInvalid
                     timeZone:
                       type: string
                       maxLength: 64
@@ -863,7 +825,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
-                          reason: FieldValueInvalid
                     loadPercent:
                       type: integer
                       minimum: 1
@@ -902,14 +863,12 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                   message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                  reason: FieldValueInvalid
                               additionalProperties:
                                 type: string
                                 maxLength: 63
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                    reason: FieldValueInvalid
                             matchExpressions:
                               type: array
                               maxItems: 16
@@ -935,7 +894,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                                   operator:
                                     enum:
                                       - In
@@ -955,7 +913,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                           message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                          reason: FieldValueInvalid
                     sharedSchemas:
                       type: array
                       maxItems: 128
@@ -1005,7 +962,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1016,7 +972,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1026,7 +981,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1045,7 +999,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1070,7 +1023,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1081,7 +1033,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1091,7 +1042,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1110,7 +1060,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1140,7 +1089,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1151,7 +1099,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1161,7 +1108,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1180,7 +1126,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1210,7 +1155,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1221,7 +1165,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1231,7 +1174,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1250,7 +1192,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1340,7 +1281,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1351,7 +1291,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1361,7 +1300,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1380,7 +1318,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1399,7 +1336,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1439,7 +1375,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1450,7 +1385,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1460,7 +1394,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1479,7 +1412,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1518,14 +1450,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1551,7 +1481,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1571,7 +1500,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -1583,14 +1511,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1616,7 +1542,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1636,7 +1561,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -1678,14 +1602,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1711,7 +1633,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1731,7 +1652,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -1743,14 +1663,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1776,7 +1694,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1796,7 +1713,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -1838,14 +1754,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1871,7 +1785,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1891,7 +1804,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -1903,14 +1815,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1936,7 +1846,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1956,7 +1865,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -2000,7 +1908,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         key:
                           type: string
                           maxLength: 253
@@ -2020,7 +1927,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         key:
                           type: string
                           maxLength: 253
@@ -2057,7 +1963,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                     certManager:
                       type: object
                       required:
@@ -2077,7 +1982,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             kind:
                               type: string
                               maxLength: 63
@@ -2085,7 +1989,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Z][A-Za-z0-9]*$")
                                   message: must be a kind, such as Issuer or ClusterIssuer
-                                  reason: FieldValueInvalid
                             group:
                               type: string
                               maxLength: 253
@@ -2093,7 +1996,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                 backup:
                   type: object
                   required:
@@ -2126,7 +2028,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                   message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -2134,7 +2035,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -2142,7 +2042,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                  reason: FieldValueInvalid
                             region:
                               type: string
                               maxLength: 64
@@ -2150,7 +2049,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                   message: must be a region such as eu-central-1
-                                  reason: FieldValueInvalid
                             pathStyle:
                               type: boolean
                               description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -2161,7 +2059,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             caSecret:
                               type: string
                               maxLength: 253
@@ -2169,7 +2066,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             serverSideEncryption:
                               enum:
                                 - AES256
@@ -2183,7 +2079,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                   message: must be the ID, alias or ARN of a KMS key
-                                  reason: FieldValueInvalid
                         azure:
                           type: object
                           required:
@@ -2203,7 +2098,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]{3,24}$")
                                   message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                  reason: FieldValueInvalid
                             container:
                               type: string
                               minLength: 3
@@ -2212,7 +2106,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                   message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -2220,7 +2113,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -2228,7 +2120,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                   message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -2236,7 +2127,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         gcs:
                           type: object
                           required:
@@ -2255,7 +2145,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                   message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -2263,7 +2152,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -2271,7 +2159,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -2279,7 +2166,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         volume:
                           type: object
                           required:
@@ -2293,7 +2179,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             path:
                               type: string
                               maxLength: 256
@@ -2301,7 +2186,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                     serviceAccountAnnotations:
                       type: object
                       maxProperties: 64
@@ -2309,7 +2193,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 16384
@@ -2345,7 +2228,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                       message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -2353,7 +2235,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -2361,7 +2242,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                       message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                      reason: FieldValueInvalid
                                 region:
                                   type: string
                                   maxLength: 64
@@ -2369,7 +2249,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                       message: must be a region such as eu-central-1
-                                      reason: FieldValueInvalid
                                 pathStyle:
                                   type: boolean
                                   description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -2380,7 +2259,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 caSecret:
                                   type: string
                                   maxLength: 253
@@ -2388,7 +2266,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 serverSideEncryption:
                                   enum:
                                     - AES256
@@ -2402,7 +2279,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                       message: must be the ID, alias or ARN of a KMS key
-                                      reason: FieldValueInvalid
                             azure:
                               type: object
                               required:
@@ -2422,7 +2298,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]{3,24}$")
                                       message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                      reason: FieldValueInvalid
                                 container:
                                   type: string
                                   minLength: 3
@@ -2431,7 +2306,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                       message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -2439,7 +2313,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -2447,7 +2320,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                       message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                      reason: FieldValueInvalid
                                 credentialsSecret:
                                   type: string
                                   maxLength: 253
@@ -2455,7 +2327,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             gcs:
                               type: object
                               required:
@@ -2474,7 +2345,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                       message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -2482,7 +2352,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -2490,7 +2359,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                       message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                      reason: FieldValueInvalid
                                 credentialsSecret:
                                   type: string
                                   maxLength: 253
@@ -2498,7 +2366,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             volume:
                               type: object
                               required:
@@ -2512,7 +2379,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 path:
                                   type: string
                                   maxLength: 256
@@ -2520,7 +2386,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                         recoveryWindow:
                           type: string
                           maxLength: 32
@@ -2529,7 +2394,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration in hours, such as 168h for 7 days
-                              reason: FieldValueInvalid
                         serviceAccountAnnotations:
                           type: object
                           maxProperties: 64
@@ -2537,7 +2401,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -2557,7 +2420,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 500ms, 10s or 1m
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('100ms') && duration(self) <= duration('1m')"
                               message: must be between 100ms and 1m
                               reason: FieldValueInvalid
@@ -2579,7 +2441,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^age1[02-9ac-hj-np-z]{58}$")
                                 message: "must be an age public key: the line of age-keygen that has age1…"
-                                reason: FieldValueInvalid
                         identitySecret:
                           type: string
                           maxLength: 253
@@ -2587,7 +2448,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                     job:
                       type: object
                       description: Settings for the Jobs that take and verify backups.
@@ -2623,7 +2483,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2637,7 +2496,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2660,7 +2518,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2674,7 +2531,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2686,14 +2542,12 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 63
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         storageClassName:
                           type: string
                           minLength: 1
@@ -2702,7 +2556,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
-                              reason: FieldValueInvalid
                         maxBandwidth:
                           type: string
                           maxLength: 32
@@ -2710,7 +2563,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
-                              reason: FieldValueInvalid
                             - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Mi')) >= 0"
                               message: must be at least 1Mi
                               reason: FieldValueInvalid
@@ -2728,7 +2580,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days
-                          reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -2737,7 +2588,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 2h, 26h or 170h
-                          reason: FieldValueInvalid
                 bootstrap:
                   type: object
                   x-kubernetes-validations:
@@ -2783,7 +2633,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                       message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-", beginning with a letter and not ending with "-"'
-                                      reason: FieldValueInvalid
                                 namespace:
                                   type: string
                                   maxLength: 63
@@ -2791,7 +2640,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                                       message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                                      reason: FieldValueInvalid
                             backupRef:
                               type: object
                               required:
@@ -2805,7 +2653,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             store:
                               type: object
                               description: The store to read. Defaults to the store of the source cluster if that exists in this namespace, and otherwise to the store of the restored cluster.
@@ -2832,7 +2679,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                           message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -2840,7 +2686,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -2848,7 +2693,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                           message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                          reason: FieldValueInvalid
                                     region:
                                       type: string
                                       maxLength: 64
@@ -2856,7 +2700,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                           message: must be a region such as eu-central-1
-                                          reason: FieldValueInvalid
                                     pathStyle:
                                       type: boolean
                                       description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -2867,7 +2710,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     caSecret:
                                       type: string
                                       maxLength: 253
@@ -2875,7 +2717,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     serverSideEncryption:
                                       enum:
                                         - AES256
@@ -2889,7 +2730,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                           message: must be the ID, alias or ARN of a KMS key
-                                          reason: FieldValueInvalid
                                 azure:
                                   type: object
                                   required:
@@ -2909,7 +2749,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]{3,24}$")
                                           message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                          reason: FieldValueInvalid
                                     container:
                                       type: string
                                       minLength: 3
@@ -2918,7 +2757,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                           message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -2926,7 +2764,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -2934,7 +2771,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                           message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                          reason: FieldValueInvalid
                                     credentialsSecret:
                                       type: string
                                       maxLength: 253
@@ -2942,7 +2778,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                 gcs:
                                   type: object
                                   required:
@@ -2961,7 +2796,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                           message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -2969,7 +2803,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -2977,7 +2810,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                           message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                          reason: FieldValueInvalid
                                     credentialsSecret:
                                       type: string
                                       maxLength: 253
@@ -2985,7 +2817,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                 volume:
                                   type: object
                                   required:
@@ -2999,7 +2830,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     path:
                                       type: string
                                       maxLength: 256
@@ -3007,7 +2837,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                             asOf:
                               type: string
                               maxLength: 40
@@ -3015,7 +2844,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                                   message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                                  reason: FieldValueInvalid
                             timeline:
                               type: string
                               maxLength: 63
@@ -3023,7 +2851,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                                   message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                                  reason: FieldValueInvalid
                             backup:
                               type: string
                               maxLength: 32
@@ -3031,7 +2858,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$")
                                   message: must be a backup ID such as 20260314T020000Z-5f3a9c1e
-                                  reason: FieldValueInvalid
                             identitySecret:
                               type: string
                               maxLength: 253
@@ -3039,7 +2865,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         to:
                           type: object
                           description: The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.
@@ -3055,7 +2880,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                                   message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                                  reason: FieldValueInvalid
                             beforeGtid:
                               type: string
                               maxLength: 96
@@ -3063,7 +2887,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                                   message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                                  reason: FieldValueInvalid
                             afterGtid:
                               type: string
                               maxLength: 96
@@ -3071,7 +2894,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                                   message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                                  reason: FieldValueInvalid
                             end:
                               enum:
                                 - archive
@@ -3088,7 +2910,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                               message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                              reason: FieldValueInvalid
                     migrate:
                       type: object
                       required:
@@ -3103,7 +2924,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9._]*[A-Za-z0-9])?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$")
                               message: must be a host name or an IP address, without a port
-                              reason: FieldValueInvalid
                         port:
                           type: integer
                           minimum: 1
@@ -3116,7 +2936,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         tls:
                           enum:
                             - Disabled
@@ -3142,7 +2961,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
                                     message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
-                                    reason: FieldValueInvalid
                             exclude:
                               type: array
                               x-kubernetes-list-type: set
@@ -3156,7 +2974,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
                                     message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
-                                    reason: FieldValueInvalid
                             renameRadondbTo:
                               type: string
                               maxLength: 64
@@ -3164,7 +2981,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z][a-z0-9_]*$")
                                   message: must be 1 to 64 of lowercase letters, digits and "_", beginning with a letter
-                                  reason: FieldValueInvalid
                 migration:
                   type: object
                   description: Controls spec.bootstrap.migrate.
@@ -3231,7 +3047,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                     peer:
                       type: object
                       required:
@@ -3245,7 +3060,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                              reason: FieldValueInvalid
                         address:
                           type: string
                           maxLength: 260
@@ -3253,7 +3067,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$")
                               message: must be HOST:PORT, such as shop-link.west.example.com:7443
-                              reason: FieldValueInvalid
                     secretName:
                       type: string
                       maxLength: 253
@@ -3261,7 +3074,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                     active:
                       type: string
                       maxLength: 40
@@ -3269,7 +3081,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                     term:
                       type: integer
                       minimum: 1
@@ -3325,7 +3136,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -3348,7 +3158,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
                               message: must be the name of an image, such as docker.io/prom/mysqld-exporter:v0.18.0
-                              reason: FieldValueInvalid
                         collectors:
                           type: array
                           maxItems: 16
@@ -3399,7 +3208,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3413,7 +3221,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3431,7 +3238,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3445,7 +3251,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3480,7 +3285,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 1s, 500ms or 0s
-                              reason: FieldValueInvalid
                     audit:
                       type: object
                       description: The audit log.
@@ -3499,7 +3303,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -3509,7 +3312,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     annotations:
                       type: object
                       maxProperties: 64
@@ -3517,7 +3319,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -3531,14 +3332,12 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     affinity:
                       type: object
                       description: Scheduling constraints for members, as in the affinity field of a pod.
@@ -3592,7 +3391,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3614,7 +3412,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
@@ -3651,7 +3448,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
-                                                    reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -3702,7 +3498,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3724,7 +3519,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
@@ -3761,7 +3555,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
-                                                    reason: FieldValueInvalid
                         podAffinity:
                           type: object
                           description: Pod affinity rules.
@@ -3788,14 +3581,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -3821,7 +3612,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3841,7 +3631,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     description: Label selector for the namespaces of those pods.
@@ -3853,14 +3642,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -3886,7 +3673,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3906,7 +3692,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
@@ -3924,7 +3709,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -3959,14 +3743,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -3992,7 +3774,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4012,7 +3793,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         description: Label selector for the namespaces of those pods.
@@ -4024,14 +3804,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4057,7 +3835,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4077,7 +3854,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
@@ -4095,7 +3871,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                             message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                         podAntiAffinity:
                           type: object
                           description: Pod anti-affinity rules.
@@ -4122,14 +3897,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -4155,7 +3928,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4175,7 +3947,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     description: Label selector for the namespaces of those pods.
@@ -4187,14 +3958,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -4220,7 +3989,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4240,7 +4008,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
@@ -4258,7 +4025,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -4293,14 +4059,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4326,7 +4090,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4346,7 +4109,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         description: Label selector for the namespaces of those pods.
@@ -4358,14 +4120,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4391,7 +4151,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4411,7 +4170,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
@@ -4429,7 +4187,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                             message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                     tolerations:
                       type: array
                       maxItems: 32
@@ -4460,7 +4217,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                 message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                reason: FieldValueInvalid
                           operator:
                             enum:
                               - Equal
@@ -4474,7 +4230,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                           effect:
                             enum:
                               - NoSchedule
@@ -4516,7 +4271,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                 message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                reason: FieldValueInvalid
                           whenUnsatisfiable:
                             enum:
                               - DoNotSchedule
@@ -4540,7 +4294,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a PriorityClass: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     imagePullSecrets:
                       type: array
                       maxItems: 8
@@ -4559,7 +4312,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                 message: must be lower case letters, digits, "-" and "."
-                                reason: FieldValueInvalid
                     imagePullPolicy:
                       enum:
                         - Always
@@ -4655,7 +4407,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                         message: must be lower case letters, digits, "-" and "."
-                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     maxLength: 253
@@ -4678,7 +4429,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                         message: must be lower case letters, digits, "-" and "."
-                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     maxLength: 253
@@ -4741,7 +4491,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                                     message: must be an amount of bytes like 500Mi or 20Gi
-                                    reason: FieldValueInvalid
                           configMap:
                             type: object
                             required:
@@ -4755,7 +4504,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 maxItems: 32
@@ -4799,7 +4547,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 maxItems: 32
@@ -4843,7 +4590,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               readOnly:
                                 type: boolean
                                 description: Whether all its mounts are read-only.
@@ -4973,7 +4719,6 @@ spec:
                                           x-kubernetes-validations:
                                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                               message: must be lower case letters, digits, "-" and "."
-                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           maxLength: 253
@@ -4996,7 +4741,6 @@ spec:
                                           x-kubernetes-validations:
                                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                               message: must be lower case letters, digits, "-" and "."
-                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           maxLength: 253
@@ -5044,7 +4788,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     optional:
                                       type: boolean
                                       description: Whether the pod starts without it.
@@ -5061,7 +4804,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     optional:
                                       type: boolean
                                       description: Whether the pod starts without it.
@@ -5298,7 +5040,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 16384

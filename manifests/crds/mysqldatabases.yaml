@@ -122,7 +122,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
@@ -131,7 +130,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                 name:
                   type: string
                   minLength: 1
@@ -140,7 +138,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                       message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                      reason: FieldValueInvalid
                 characterSet:
                   enum:
                     - utf8mb4
@@ -196,7 +193,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci
-                      reason: FieldValueInvalid
                 adopt:
                   type: boolean
                   description: Takes over an existing schema that no object owns. Its tables are not changed. Allowed only in the namespace of the cluster.

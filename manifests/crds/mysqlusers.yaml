@@ -118,7 +118,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
@@ -127,7 +126,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                 user:
                   type: string
                   minLength: 1
@@ -136,7 +134,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
                       message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
-                      reason: FieldValueInvalid
                 hosts:
                   type: array
                   minItems: 1
@@ -150,7 +147,6 @@ spec:
                     x-kubernetes-validations:
                       - rule: self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")
                         message: "must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved"
-                        reason: FieldValueInvalid
                 grants:
                   type: array
                   maxItems: 64
@@ -201,7 +197,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z]+([ _][A-Za-z]+)*$")
                               message: must be one privilege, such as SELECT or SHOW VIEW
-                              reason: FieldValueInvalid
                             - rule: "!(self.lowerAscii() in ['super', 'system_variables_admin', 'session_variables_admin', 'persist_ro_variables_admin', 'service_connection_admin', 'binlog_admin', 'binlog_encryption_admin', 'optimize_local_table', 'shutdown', 'clone_admin', 'transaction_gtid_tag'])"
                               message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
                               reason: FieldValueForbidden
@@ -234,7 +229,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
-                            reason: FieldValueInvalid
                       table:
                         type: string
                         minLength: 1
@@ -243,7 +237,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                            reason: FieldValueInvalid
                       columns:
                         type: array
                         minItems: 1
@@ -257,7 +250,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                               message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                              reason: FieldValueInvalid
                       withGrantOption:
                         type: boolean
                         description: Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.
@@ -291,7 +283,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
-                          reason: FieldValueInvalid
                     subject:
                       type: string
                       minLength: 1
@@ -300,7 +291,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
-                          reason: FieldValueInvalid
                 limits:
                   type: object
                   description: Resource limits of the account.
@@ -343,7 +333,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     key:
                       type: string
                       minLength: 1
@@ -353,7 +342,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[-._a-zA-Z0-9]+$")
                           message: 'must be a key of a Secret: letters, digits, "-", "_" and "."'
-                          reason: FieldValueInvalid
                 connectionSecretName:
                   type: string
                   minLength: 1
@@ -362,7 +350,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                       message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
-                      reason: FieldValueInvalid
                 keepOldPassword:
                   type: string
                   maxLength: 32
@@ -371,7 +358,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                       message: must be a duration like 30m, 24h or 0s
-                      reason: FieldValueInvalid
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
                       message: must be at most 168h (one week)
                       reason: FieldValueInvalid

@@ -117,7 +117,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 clusterId:
                   type: string
                   maxLength: 63
@@ -125,7 +124,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                       message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                      reason: FieldValueInvalid
                 from:
                   type: object
                   description: The backups to restore. Defaults to the cluster's own.
@@ -151,7 +149,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-", beginning with a letter and not ending with "-"'
-                              reason: FieldValueInvalid
                         namespace:
                           type: string
                           maxLength: 63
@@ -159,7 +156,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                              reason: FieldValueInvalid
                     backupRef:
                       type: object
                       required:
@@ -173,7 +169,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                     store:
                       type: object
                       description: The store to read. Defaults to the store of the source cluster if that exists in this namespace, and otherwise to the store of the restored cluster.
@@ -200,7 +195,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                   message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -208,7 +202,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -216,7 +209,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                  reason: FieldValueInvalid
                             region:
                               type: string
                               maxLength: 64
@@ -224,7 +216,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                   message: must be a region such as eu-central-1
-                                  reason: FieldValueInvalid
                             pathStyle:
                               type: boolean
                               description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -235,7 +226,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             caSecret:
                               type: string
                               maxLength: 253
@@ -243,7 +233,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             serverSideEncryption:
                               enum:
                                 - AES256
@@ -257,7 +246,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                   message: must be the ID, alias or ARN of a KMS key
-                                  reason: FieldValueInvalid
                         azure:
                           type: object
                           required:
@@ -277,7 +265,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]{3,24}$")
                                   message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                  reason: FieldValueInvalid
                             container:
                               type: string
                               minLength: 3
@@ -286,7 +273,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                   message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -294,7 +280,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -302,7 +287,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                   message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -310,7 +294,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         gcs:
                           type: object
                           required:
@@ -329,7 +312,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                   message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -337,7 +319,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -345,7 +326,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -353,7 +333,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         volume:
                           type: object
                           required:
@@ -367,7 +346,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             path:
                               type: string
                               maxLength: 256
@@ -375,7 +353,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                     asOf:
                       type: string
                       maxLength: 40
@@ -383,7 +360,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                           message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                          reason: FieldValueInvalid
                     timeline:
                       type: string
                       maxLength: 63
@@ -391,7 +367,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                           message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                          reason: FieldValueInvalid
                     backup:
                       type: string
                       maxLength: 32
@@ -399,7 +374,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$")
                           message: must be a backup ID such as 20260314T020000Z-5f3a9c1e
-                          reason: FieldValueInvalid
                     identitySecret:
                       type: string
                       maxLength: 253
@@ -407,7 +381,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 to:
                   type: object
                   description: The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.
@@ -423,7 +396,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                           message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                          reason: FieldValueInvalid
                     beforeGtid:
                       type: string
                       maxLength: 96
@@ -431,7 +403,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                           message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                          reason: FieldValueInvalid
                     afterGtid:
                       type: string
                       maxLength: 96
@@ -439,7 +410,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                           message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                          reason: FieldValueInvalid
                     end:
                       enum:
                         - archive

@@ -67,19 +67,18 @@ function patternsAsRules(schema: JsonSchema): Record<string, unknown> {
   // Kubernetes 1.30 ignores the maxLength of an int-or-string, so matching a pattern would use 5%
   // of the CRD's cost budget. Such a field keeps its pattern, and a cheaper rule adds the message.
   const isAmount = Array.isArray(type);
-  const found: CelRule[] = [];
+  // The reason is FieldValueInvalid by default, and the size of a CRD is limited.
+  const found: Omit<CelRule, 'reason'>[] = [];
   if (typeof pattern === 'string' && typeof message === 'string') {
     found.push({
       rule: isAmount ? 'type(self) != string || isQuantity(self)' : matching('self', pattern),
       message,
-      reason: 'FieldValueInvalid',
     });
   }
   if (isSchema(propertyNames)) {
     found.push({
       rule: `self.all(key, ${matching('key', String(propertyNames['pattern']))})`,
       message: `keys ${String(propertyNames['x-radondb-message'])}`,
-      reason: 'FieldValueInvalid',
     });
   }
   if (found.length === 0) return {};

@@ -194,7 +194,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -217,7 +216,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                         scaleInDelay:
                           type: string
                           maxLength: 32
@@ -226,7 +224,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                         drainTimeout:
                           type: string
                           maxLength: 32
@@ -235,7 +232,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                     delay:
                       type: string
                       maxLength: 32
@@ -244,7 +240,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")
                           message: must be a duration of whole seconds like 30s, 10m or 6h
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(s|m|h)){1,3}$') || duration(self) <= duration('720h')"
                           message: "must be at most 720h: unapplied relay logs are kept on the volume"
                           reason: FieldValueInvalid
@@ -279,7 +274,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -293,7 +287,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -316,7 +309,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -330,7 +322,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -358,7 +349,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
                           message: must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…
-                          reason: FieldValueInvalid
                     config:
                       type: object
                       maxProperties: 300
@@ -396,7 +386,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -410,7 +399,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -433,7 +421,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -447,7 +434,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -479,7 +465,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: must be an amount of bytes like 500Mi or 20Gi
-                          reason: FieldValueInvalid
                         - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0"
                           message: must be at least 1Gi
                           reason: FieldValueInvalid
@@ -491,7 +476,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     expand:
                       type: object
                       required:
@@ -506,7 +490,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([1-8][0-9]|90)%$")
                               message: must be a percentage from 10% to 90%
-                              reason: FieldValueInvalid
                         step:
                           type: string
                           maxLength: 8
@@ -515,7 +498,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[1-9][0-9]{0,2}%$|^[1-9][0-9]{0,5}(Gi|Ti)$")
                               message: must be a percentage like 20%, or a whole number of Gi or Ti
-                              reason: FieldValueInvalid
                         maximum:
                           type: string
                           maxLength: 32
@@ -523,7 +505,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
-                              reason: FieldValueInvalid
                     labels:
                       type: object
                       maxProperties: 64
@@ -531,7 +512,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -541,7 +521,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     annotations:
                       type: object
                       maxProperties: 64
@@ -549,7 +528,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -583,7 +561,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
                             message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
-                            reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -591,7 +568,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours or minutes, like 168h or 30m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m')"
                           message: must be at least 1m
                           reason: FieldValueInvalid
@@ -627,7 +603,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 1m30s or 500ms
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
                               message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
                               reason: FieldValueInvalid
@@ -651,7 +626,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 1s, 30s or 500ms
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('500ms')"
                               message: "must be at least 500ms: a shorter backlog cannot be measured reliably"
                               reason: FieldValueInvalid
@@ -663,7 +637,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 30s, 1m30s or 500ms
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
                           message: "must be at least 1s: members are polled twice a second"
                           reason: FieldValueInvalid
@@ -685,7 +658,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 30s, 1m30s or 10m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
                           message: must be at least 30s, so that a restart is not mistaken for a lost member
                           reason: FieldValueInvalid
@@ -712,7 +684,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 10m or 1h
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('10s')"
                               message: must be at least 10s, so that a node that registers again is not mistaken for a lost one
                               reason: FieldValueInvalid
@@ -748,7 +719,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                 message: must be the name of a voter, such as demo-0
-                                reason: FieldValueInvalid
                         zones:
                           type: array
                           x-kubernetes-list-type: set
@@ -761,7 +731,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
                                 message: must be the name of a zone, such as eu-west-1a
-                                reason: FieldValueInvalid
                     nonPromotable:
                       type: object
                       description: Voters that should not be the primary. One that has to be elected hands over as soon as another voter can take over.
@@ -778,7 +747,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                 message: must be the name of a voter, such as demo-0
-                                reason: FieldValueInvalid
                         zones:
                           type: array
                           x-kubernetes-list-type: set
@@ -791,7 +759,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
                                 message: must be the name of a zone, such as eu-west-1a
-                                reason: FieldValueInvalid
                     switchBack:
                       type: object
                       description: The switchover to a preferred voter. It waits for the maintenance window.
@@ -808,7 +775,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 30s, 5m or 1h
-                              reason: FieldValueInvalid
                 maintenance:
                   type: object
                   required:
@@ -823,7 +789,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                           message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                          reason: FieldValueInvalid
                     duration:
                       type: string
                       maxLength: 32
@@ -831,7 +796,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 2h or 1h30m
-                          reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m') && duration(self) <= duration('168h')"
                           message: must be between 1m and 168h
                           reason: FieldValueInvalid
@@ -843,7 +807,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
-                          reason: FieldValueInvalid
                 verify:
                   type: object
                   required:
@@ -857,7 +820,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                           message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                          reason: FieldValueInvalid
                     timeZone:
                       type: string
                       maxLength: 64
@@ -866,7 +828,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
-                          reason: FieldValueInvalid
                     loadPercent:
                       type: integer
                       minimum: 1
@@ -905,14 +866,12 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                   message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                  reason: FieldValueInvalid
                               additionalProperties:
                                 type: string
                                 maxLength: 63
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                    reason: FieldValueInvalid
                             matchExpressions:
                               type: array
                               maxItems: 16
@@ -938,7 +897,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                                   operator:
                                     enum:
                                       - In
@@ -958,7 +916,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                           message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                          reason: FieldValueInvalid
                     sharedSchemas:
                       type: array
                       maxItems: 128
@@ -1008,7 +965,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1019,7 +975,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1029,7 +984,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1048,7 +1002,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1073,7 +1026,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1084,7 +1036,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1094,7 +1045,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1113,7 +1063,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1143,7 +1092,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1154,7 +1102,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1164,7 +1111,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1183,7 +1129,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1213,7 +1158,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1224,7 +1168,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1234,7 +1177,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1253,7 +1195,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1343,7 +1284,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1354,7 +1294,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1364,7 +1303,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1383,7 +1321,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1402,7 +1339,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1442,7 +1378,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -1453,7 +1388,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                             - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                               message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                               reason: FieldValueForbidden
@@ -1463,7 +1397,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         loadBalancerSourceRanges:
                           type: array
                           maxItems: 64
@@ -1482,7 +1415,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                               message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                         externalTrafficPolicy:
                           enum:
                             - Cluster
@@ -1521,14 +1453,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1554,7 +1484,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1574,7 +1503,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -1586,14 +1514,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1619,7 +1545,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1639,7 +1564,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -1681,14 +1605,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1714,7 +1636,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1734,7 +1655,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -1746,14 +1666,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1779,7 +1697,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1799,7 +1716,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -1841,14 +1757,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1874,7 +1788,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1894,7 +1807,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           namespaceSelector:
                             type: object
                             description: Namespaces. {} selects all.
@@ -1906,14 +1818,12 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                     message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                    reason: FieldValueInvalid
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                       message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                      reason: FieldValueInvalid
                               matchExpressions:
                                 type: array
                                 maxItems: 16
@@ -1939,7 +1849,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                           message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                          reason: FieldValueInvalid
                                     operator:
                                       enum:
                                         - In
@@ -1959,7 +1868,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                            reason: FieldValueInvalid
                           ipBlock:
                             type: object
                             required:
@@ -2003,7 +1911,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         key:
                           type: string
                           maxLength: 253
@@ -2023,7 +1930,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         key:
                           type: string
                           maxLength: 253
@@ -2060,7 +1966,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                     certManager:
                       type: object
                       required:
@@ -2080,7 +1985,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             kind:
                               type: string
                               maxLength: 63
@@ -2088,7 +1992,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Z][A-Za-z0-9]*$")
                                   message: must be a kind, such as Issuer or ClusterIssuer
-                                  reason: FieldValueInvalid
                             group:
                               type: string
                               maxLength: 253
@@ -2096,7 +1999,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                 backup:
                   type: object
                   required:
@@ -2129,7 +2031,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                   message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -2137,7 +2038,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -2145,7 +2045,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                  reason: FieldValueInvalid
                             region:
                               type: string
                               maxLength: 64
@@ -2153,7 +2052,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                   message: must be a region such as eu-central-1
-                                  reason: FieldValueInvalid
                             pathStyle:
                               type: boolean
                               description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -2164,7 +2062,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             caSecret:
                               type: string
                               maxLength: 253
@@ -2172,7 +2069,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             serverSideEncryption:
                               enum:
                                 - AES256
@@ -2186,7 +2082,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                   message: must be the ID, alias or ARN of a KMS key
-                                  reason: FieldValueInvalid
                         azure:
                           type: object
                           required:
@@ -2206,7 +2101,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]{3,24}$")
                                   message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                  reason: FieldValueInvalid
                             container:
                               type: string
                               minLength: 3
@@ -2215,7 +2109,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                   message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -2223,7 +2116,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -2231,7 +2123,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                   message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -2239,7 +2130,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         gcs:
                           type: object
                           required:
@@ -2258,7 +2148,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                   message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -2266,7 +2155,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -2274,7 +2162,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -2282,7 +2169,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         volume:
                           type: object
                           required:
@@ -2296,7 +2182,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             path:
                               type: string
                               maxLength: 256
@@ -2304,7 +2189,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                     serviceAccountAnnotations:
                       type: object
                       maxProperties: 64
@@ -2312,7 +2196,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 16384
@@ -2348,7 +2231,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                       message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -2356,7 +2238,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -2364,7 +2245,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                       message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                      reason: FieldValueInvalid
                                 region:
                                   type: string
                                   maxLength: 64
@@ -2372,7 +2252,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                       message: must be a region such as eu-central-1
-                                      reason: FieldValueInvalid
                                 pathStyle:
                                   type: boolean
                                   description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -2383,7 +2262,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 caSecret:
                                   type: string
                                   maxLength: 253
@@ -2391,7 +2269,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 serverSideEncryption:
                                   enum:
                                     - AES256
@@ -2405,7 +2282,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                       message: must be the ID, alias or ARN of a KMS key
-                                      reason: FieldValueInvalid
                             azure:
                               type: object
                               required:
@@ -2425,7 +2301,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]{3,24}$")
                                       message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                      reason: FieldValueInvalid
                                 container:
                                   type: string
                                   minLength: 3
@@ -2434,7 +2309,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                       message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -2442,7 +2316,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -2450,7 +2323,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                       message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                      reason: FieldValueInvalid
                                 credentialsSecret:
                                   type: string
                                   maxLength: 253
@@ -2458,7 +2330,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             gcs:
                               type: object
                               required:
@@ -2477,7 +2348,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                       message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                      reason: FieldValueInvalid
                                 prefix:
                                   type: string
                                   maxLength: 256
@@ -2485,7 +2355,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                                 endpoint:
                                   type: string
                                   maxLength: 256
@@ -2493,7 +2362,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                       message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                      reason: FieldValueInvalid
                                 credentialsSecret:
                                   type: string
                                   maxLength: 253
@@ -2501,7 +2369,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             volume:
                               type: object
                               required:
@@ -2515,7 +2382,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                                 path:
                                   type: string
                                   maxLength: 256
@@ -2523,7 +2389,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                       message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                      reason: FieldValueInvalid
                         recoveryWindow:
                           type: string
                           maxLength: 32
@@ -2532,7 +2397,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration in hours, such as 168h for 7 days
-                              reason: FieldValueInvalid
                         serviceAccountAnnotations:
                           type: object
                           maxProperties: 64
@@ -2540,7 +2404,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -2560,7 +2423,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 500ms, 10s or 1m
-                              reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('100ms') && duration(self) <= duration('1m')"
                               message: must be between 100ms and 1m
                               reason: FieldValueInvalid
@@ -2582,7 +2444,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^age1[02-9ac-hj-np-z]{58}$")
                                 message: "must be an age public key: the line of age-keygen that has age1…"
-                                reason: FieldValueInvalid
                         identitySecret:
                           type: string
                           maxLength: 253
@@ -2590,7 +2451,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                     job:
                       type: object
                       description: Settings for the Jobs that take and verify backups.
@@ -2626,7 +2486,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2640,7 +2499,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2663,7 +2521,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2677,7 +2534,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -2689,14 +2545,12 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 63
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                         storageClassName:
                           type: string
                           minLength: 1
@@ -2705,7 +2559,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
-                              reason: FieldValueInvalid
                         maxBandwidth:
                           type: string
                           maxLength: 32
@@ -2713,7 +2566,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
-                              reason: FieldValueInvalid
                             - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Mi')) >= 0"
                               message: must be at least 1Mi
                               reason: FieldValueInvalid
@@ -2731,7 +2583,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days
-                          reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -2740,7 +2591,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration like 2h, 26h or 170h
-                          reason: FieldValueInvalid
                 bootstrap:
                   type: object
                   x-kubernetes-validations:
@@ -2786,7 +2636,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                                       message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-", beginning with a letter and not ending with "-"'
-                                      reason: FieldValueInvalid
                                 namespace:
                                   type: string
                                   maxLength: 63
@@ -2794,7 +2643,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                                       message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                                      reason: FieldValueInvalid
                             backupRef:
                               type: object
                               required:
@@ -2808,7 +2656,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                       message: must be lower case letters, digits, "-" and "."
-                                      reason: FieldValueInvalid
                             store:
                               type: object
                               description: The store to read. Defaults to the store of the source cluster if that exists in this namespace, and otherwise to the store of the restored cluster.
@@ -2835,7 +2682,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                           message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -2843,7 +2689,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -2851,7 +2696,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                           message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                          reason: FieldValueInvalid
                                     region:
                                       type: string
                                       maxLength: 64
@@ -2859,7 +2703,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                           message: must be a region such as eu-central-1
-                                          reason: FieldValueInvalid
                                     pathStyle:
                                       type: boolean
                                       description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -2870,7 +2713,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     caSecret:
                                       type: string
                                       maxLength: 253
@@ -2878,7 +2720,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     serverSideEncryption:
                                       enum:
                                         - AES256
@@ -2892,7 +2733,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                           message: must be the ID, alias or ARN of a KMS key
-                                          reason: FieldValueInvalid
                                 azure:
                                   type: object
                                   required:
@@ -2912,7 +2752,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]{3,24}$")
                                           message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                          reason: FieldValueInvalid
                                     container:
                                       type: string
                                       minLength: 3
@@ -2921,7 +2760,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                           message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -2929,7 +2767,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -2937,7 +2774,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                           message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                          reason: FieldValueInvalid
                                     credentialsSecret:
                                       type: string
                                       maxLength: 253
@@ -2945,7 +2781,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                 gcs:
                                   type: object
                                   required:
@@ -2964,7 +2799,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                           message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                          reason: FieldValueInvalid
                                     prefix:
                                       type: string
                                       maxLength: 256
@@ -2972,7 +2806,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                                     endpoint:
                                       type: string
                                       maxLength: 256
@@ -2980,7 +2813,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                           message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                          reason: FieldValueInvalid
                                     credentialsSecret:
                                       type: string
                                       maxLength: 253
@@ -2988,7 +2820,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                 volume:
                                   type: object
                                   required:
@@ -3002,7 +2833,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     path:
                                       type: string
                                       maxLength: 256
@@ -3010,7 +2840,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                           message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                          reason: FieldValueInvalid
                             asOf:
                               type: string
                               maxLength: 40
@@ -3018,7 +2847,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                                   message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                                  reason: FieldValueInvalid
                             timeline:
                               type: string
                               maxLength: 63
@@ -3026,7 +2854,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                                   message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                                  reason: FieldValueInvalid
                             backup:
                               type: string
                               maxLength: 32
@@ -3034,7 +2861,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$")
                                   message: must be a backup ID such as 20260314T020000Z-5f3a9c1e
-                                  reason: FieldValueInvalid
                             identitySecret:
                               type: string
                               maxLength: 253
@@ -3042,7 +2868,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         to:
                           type: object
                           description: The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.
@@ -3058,7 +2883,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                                   message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                                  reason: FieldValueInvalid
                             beforeGtid:
                               type: string
                               maxLength: 96
@@ -3066,7 +2890,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                                   message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                                  reason: FieldValueInvalid
                             afterGtid:
                               type: string
                               maxLength: 96
@@ -3074,7 +2897,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                                   message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                                  reason: FieldValueInvalid
                             end:
                               enum:
                                 - archive
@@ -3091,7 +2913,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                               message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                              reason: FieldValueInvalid
                     migrate:
                       type: object
                       required:
@@ -3106,7 +2927,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9._]*[A-Za-z0-9])?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$")
                               message: must be a host name or an IP address, without a port
-                              reason: FieldValueInvalid
                         port:
                           type: integer
                           minimum: 1
@@ -3119,7 +2939,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                         tls:
                           enum:
                             - Disabled
@@ -3145,7 +2964,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
                                     message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
-                                    reason: FieldValueInvalid
                             exclude:
                               type: array
                               x-kubernetes-list-type: set
@@ -3159,7 +2977,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
                                     message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
-                                    reason: FieldValueInvalid
                             renameRadondbTo:
                               type: string
                               maxLength: 64
@@ -3167,7 +2984,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z][a-z0-9_]*$")
                                   message: must be 1 to 64 of lowercase letters, digits and "_", beginning with a letter
-                                  reason: FieldValueInvalid
                 migration:
                   type: object
                   description: Controls spec.bootstrap.migrate.
@@ -3234,7 +3050,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                     peer:
                       type: object
                       required:
@@ -3248,7 +3063,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                              reason: FieldValueInvalid
                         address:
                           type: string
                           maxLength: 260
@@ -3256,7 +3070,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$")
                               message: must be HOST:PORT, such as shop-link.west.example.com:7443
-                              reason: FieldValueInvalid
                     secretName:
                       type: string
                       maxLength: 253
@@ -3264,7 +3077,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                     active:
                       type: string
                       maxLength: 40
@@ -3272,7 +3084,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                     term:
                       type: integer
                       minimum: 1
@@ -3328,7 +3139,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                              reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
@@ -3351,7 +3161,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
                               message: must be the name of an image, such as docker.io/prom/mysqld-exporter:v0.18.0
-                              reason: FieldValueInvalid
                         collectors:
                           type: array
                           maxItems: 16
@@ -3402,7 +3211,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3416,7 +3224,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3434,7 +3241,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3448,7 +3254,6 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                      reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
                                   anyOf:
                                     - type: integer
@@ -3483,7 +3288,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                               message: must be a duration like 1s, 500ms or 0s
-                              reason: FieldValueInvalid
                     audit:
                       type: object
                       description: The audit log.
@@ -3502,7 +3306,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -3512,7 +3315,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     annotations:
                       type: object
                       maxProperties: 64
@@ -3520,7 +3322,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                         - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
@@ -3534,14 +3335,12 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                            reason: FieldValueInvalid
                     affinity:
                       type: object
                       description: Scheduling constraints for members, as in the affinity field of a pod.
@@ -3595,7 +3394,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3617,7 +3415,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
@@ -3654,7 +3451,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
-                                                    reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -3705,7 +3501,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3727,7 +3522,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
@@ -3764,7 +3558,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
-                                                    reason: FieldValueInvalid
                         podAffinity:
                           type: object
                           description: Pod affinity rules.
@@ -3791,14 +3584,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -3824,7 +3615,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3844,7 +3634,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     description: Label selector for the namespaces of those pods.
@@ -3856,14 +3645,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -3889,7 +3676,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -3909,7 +3695,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
@@ -3927,7 +3712,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -3962,14 +3746,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -3995,7 +3777,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4015,7 +3796,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         description: Label selector for the namespaces of those pods.
@@ -4027,14 +3807,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4060,7 +3838,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4080,7 +3857,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
@@ -4098,7 +3874,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                             message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                         podAntiAffinity:
                           type: object
                           description: Pod anti-affinity rules.
@@ -4125,14 +3900,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -4158,7 +3931,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4178,7 +3950,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     description: Label selector for the namespaces of those pods.
@@ -4190,14 +3961,12 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                             message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                              reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
@@ -4223,7 +3992,6 @@ spec:
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                   message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                  reason: FieldValueInvalid
                                             operator:
                                               enum:
                                                 - In
@@ -4243,7 +4011,6 @@ spec:
                                                 x-kubernetes-validations:
                                                   - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                    reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
@@ -4261,7 +4028,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                         message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                        reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
@@ -4296,14 +4062,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4329,7 +4093,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4349,7 +4112,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         description: Label selector for the namespaces of those pods.
@@ -4361,14 +4123,12 @@ spec:
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                                                 message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                  reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
@@ -4394,7 +4154,6 @@ spec:
                                                   x-kubernetes-validations:
                                                     - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                                       message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                                      reason: FieldValueInvalid
                                                 operator:
                                                   enum:
                                                     - In
@@ -4414,7 +4173,6 @@ spec:
                                                     x-kubernetes-validations:
                                                       - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                                        reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
@@ -4432,7 +4190,6 @@ spec:
                                         x-kubernetes-validations:
                                           - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                             message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                            reason: FieldValueInvalid
                     tolerations:
                       type: array
                       maxItems: 32
@@ -4463,7 +4220,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                 message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                reason: FieldValueInvalid
                           operator:
                             enum:
                               - Equal
@@ -4477,7 +4233,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
-                                reason: FieldValueInvalid
                           effect:
                             enum:
                               - NoSchedule
@@ -4519,7 +4274,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
                                 message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                                reason: FieldValueInvalid
                           whenUnsatisfiable:
                             enum:
                               - DoNotSchedule
@@ -4543,7 +4297,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a PriorityClass: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     imagePullSecrets:
                       type: array
                       maxItems: 8
@@ -4562,7 +4315,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                 message: must be lower case letters, digits, "-" and "."
-                                reason: FieldValueInvalid
                     imagePullPolicy:
                       enum:
                         - Always
@@ -4658,7 +4410,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                         message: must be lower case letters, digits, "-" and "."
-                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     maxLength: 253
@@ -4681,7 +4432,6 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                         message: must be lower case letters, digits, "-" and "."
-                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     maxLength: 253
@@ -4744,7 +4494,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                                     message: must be an amount of bytes like 500Mi or 20Gi
-                                    reason: FieldValueInvalid
                           configMap:
                             type: object
                             required:
@@ -4758,7 +4507,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 maxItems: 32
@@ -4802,7 +4550,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 maxItems: 32
@@ -4846,7 +4593,6 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                     message: must be lower case letters, digits, "-" and "."
-                                    reason: FieldValueInvalid
                               readOnly:
                                 type: boolean
                                 description: Whether all its mounts are read-only.
@@ -4976,7 +4722,6 @@ spec:
                                           x-kubernetes-validations:
                                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                               message: must be lower case letters, digits, "-" and "."
-                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           maxLength: 253
@@ -4999,7 +4744,6 @@ spec:
                                           x-kubernetes-validations:
                                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                               message: must be lower case letters, digits, "-" and "."
-                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           maxLength: 253
@@ -5047,7 +4791,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     optional:
                                       type: boolean
                                       description: Whether the pod starts without it.
@@ -5064,7 +4807,6 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                           message: must be lower case letters, digits, "-" and "."
-                                          reason: FieldValueInvalid
                                     optional:
                                       type: boolean
                                       description: Whether the pod starts without it.
@@ -5301,7 +5043,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                           message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
-                          reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 16384
@@ -6722,7 +6463,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
@@ -6731,7 +6471,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                 user:
                   type: string
                   minLength: 1
@@ -6740,7 +6479,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
                       message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
-                      reason: FieldValueInvalid
                 hosts:
                   type: array
                   minItems: 1
@@ -6754,7 +6492,6 @@ spec:
                     x-kubernetes-validations:
                       - rule: self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")
                         message: "must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved"
-                        reason: FieldValueInvalid
                 grants:
                   type: array
                   maxItems: 64
@@ -6805,7 +6542,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[A-Za-z]+([ _][A-Za-z]+)*$")
                               message: must be one privilege, such as SELECT or SHOW VIEW
-                              reason: FieldValueInvalid
                             - rule: "!(self.lowerAscii() in ['super', 'system_variables_admin', 'session_variables_admin', 'persist_ro_variables_admin', 'service_connection_admin', 'binlog_admin', 'binlog_encryption_admin', 'optimize_local_table', 'shutdown', 'clone_admin', 'transaction_gtid_tag'])"
                               message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
                               reason: FieldValueForbidden
@@ -6838,7 +6574,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
-                            reason: FieldValueInvalid
                       table:
                         type: string
                         minLength: 1
@@ -6847,7 +6582,6 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                            reason: FieldValueInvalid
                       columns:
                         type: array
                         minItems: 1
@@ -6861,7 +6595,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                               message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                              reason: FieldValueInvalid
                       withGrantOption:
                         type: boolean
                         description: Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.
@@ -6895,7 +6628,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
-                          reason: FieldValueInvalid
                     subject:
                       type: string
                       minLength: 1
@@ -6904,7 +6636,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
-                          reason: FieldValueInvalid
                 limits:
                   type: object
                   description: Resource limits of the account.
@@ -6947,7 +6678,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
-                          reason: FieldValueInvalid
                     key:
                       type: string
                       minLength: 1
@@ -6957,7 +6687,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[-._a-zA-Z0-9]+$")
                           message: 'must be a key of a Secret: letters, digits, "-", "_" and "."'
-                          reason: FieldValueInvalid
                 connectionSecretName:
                   type: string
                   minLength: 1
@@ -6966,7 +6695,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                       message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
-                      reason: FieldValueInvalid
                 keepOldPassword:
                   type: string
                   maxLength: 32
@@ -6975,7 +6703,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                       message: must be a duration like 30m, 24h or 0s
-                      reason: FieldValueInvalid
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
                       message: must be at most 168h (one week)
                       reason: FieldValueInvalid
@@ -7211,7 +6938,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
@@ -7220,7 +6946,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                          reason: FieldValueInvalid
                 name:
                   type: string
                   minLength: 1
@@ -7229,7 +6954,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                       message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
-                      reason: FieldValueInvalid
                 characterSet:
                   enum:
                     - utf8mb4
@@ -7285,7 +7009,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci
-                      reason: FieldValueInvalid
                 adopt:
                   type: boolean
                   description: Takes over an existing schema that no object owns. Its tables are not changed. Allowed only in the namespace of the cluster.
@@ -7453,7 +7176,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 snapshot:
                   type: object
                   description: Takes a VolumeSnapshot of a replica's volume instead of copying its data to the store. Snapshots do not replace backups in the store.
@@ -7465,7 +7187,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 verify:
                   type: boolean
                   default: true
@@ -8082,7 +7803,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 schedule:
                   type: string
                   maxLength: 256
@@ -8090,7 +7810,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
                       message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
-                      reason: FieldValueInvalid
                 timeZone:
                   type: string
                   maxLength: 64
@@ -8099,7 +7818,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                       message: must be a time zone name such as Europe/Berlin
-                      reason: FieldValueInvalid
                 suspend:
                   type: boolean
                   default: false
@@ -8115,7 +7833,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 verify:
                   type: boolean
                   default: true
@@ -8138,7 +7855,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days
-                          reason: FieldValueInvalid
             status:
               type: object
               description: Observed state of the schedule.
@@ -8316,7 +8032,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
-                          reason: FieldValueInvalid
                 clusterId:
                   type: string
                   maxLength: 63
@@ -8324,7 +8039,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                       message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                      reason: FieldValueInvalid
                 from:
                   type: object
                   description: The backups to restore. Defaults to the cluster's own.
@@ -8350,7 +8064,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-", beginning with a letter and not ending with "-"'
-                              reason: FieldValueInvalid
                         namespace:
                           type: string
                           maxLength: 63
@@ -8358,7 +8071,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                               message: 'must be the name of a namespace: lower case letters, digits and "-"'
-                              reason: FieldValueInvalid
                     backupRef:
                       type: object
                       required:
@@ -8372,7 +8084,6 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: must be lower case letters, digits, "-" and "."
-                              reason: FieldValueInvalid
                     store:
                       type: object
                       description: The store to read. Defaults to the store of the source cluster if that exists in this namespace, and otherwise to the store of the restored cluster.
@@ -8399,7 +8110,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
                                   message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -8407,7 +8117,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -8415,7 +8124,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://minio.example.com:9000
-                                  reason: FieldValueInvalid
                             region:
                               type: string
                               maxLength: 64
@@ -8423,7 +8131,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
                                   message: must be a region such as eu-central-1
-                                  reason: FieldValueInvalid
                             pathStyle:
                               type: boolean
                               description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
@@ -8434,7 +8141,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             caSecret:
                               type: string
                               maxLength: 253
@@ -8442,7 +8148,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             serverSideEncryption:
                               enum:
                                 - AES256
@@ -8456,7 +8161,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
                                   message: must be the ID, alias or ARN of a KMS key
-                                  reason: FieldValueInvalid
                         azure:
                           type: object
                           required:
@@ -8476,7 +8180,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]{3,24}$")
                                   message: "must be a storage account name: 3 to 24 lower case letters and digits"
-                                  reason: FieldValueInvalid
                             container:
                               type: string
                               minLength: 3
@@ -8485,7 +8188,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]+(-[a-z0-9]+)*$")
                                   message: 'must be a container name: 3 to 63 lower case letters, digits and single "-"'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -8493,7 +8195,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -8501,7 +8202,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[a-z0-9]{3,24})?/?$")
                                   message: must be a URL without a container or a token, such as https://example.blob.core.usgovcloudapi.net
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -8509,7 +8209,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         gcs:
                           type: object
                           required:
@@ -8528,7 +8227,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9][a-z0-9._-]+[a-z0-9]$")
                                   message: 'must be a bucket name, without gs:// or a path: lower case letters, digits, "-", "_" and "."'
-                                  reason: FieldValueInvalid
                             prefix:
                               type: string
                               maxLength: 256
@@ -8536,7 +8234,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                             endpoint:
                               type: string
                               maxLength: 256
@@ -8544,7 +8241,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
                                   message: must be a URL without a path or credentials, such as https://storage.europe-west3.rep.googleapis.com
-                                  reason: FieldValueInvalid
                             credentialsSecret:
                               type: string
                               maxLength: 253
@@ -8552,7 +8248,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                         volume:
                           type: object
                           required:
@@ -8566,7 +8261,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                   message: must be lower case letters, digits, "-" and "."
-                                  reason: FieldValueInvalid
                             path:
                               type: string
                               maxLength: 256
@@ -8574,7 +8268,6 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
                                   message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
-                                  reason: FieldValueInvalid
                     asOf:
                       type: string
                       maxLength: 40
@@ -8582,7 +8275,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                           message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                          reason: FieldValueInvalid
                     timeline:
                       type: string
                       maxLength: 63
@@ -8590,7 +8282,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                           message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
-                          reason: FieldValueInvalid
                     backup:
                       type: string
                       maxLength: 32
@@ -8598,7 +8289,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$")
                           message: must be a backup ID such as 20260314T020000Z-5f3a9c1e
-                          reason: FieldValueInvalid
                     identitySecret:
                       type: string
                       maxLength: 253
@@ -8606,7 +8296,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: must be lower case letters, digits, "-" and "."
-                          reason: FieldValueInvalid
                 to:
                   type: object
                   description: The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.
@@ -8622,7 +8311,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$")
                           message: must be a time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00
-                          reason: FieldValueInvalid
                     beforeGtid:
                       type: string
                       maxLength: 96
@@ -8630,7 +8318,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                           message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                          reason: FieldValueInvalid
                     afterGtid:
                       type: string
                       maxLength: 96
@@ -8638,7 +8325,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]{0,14}$")
                           message: must be a single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23
-                          reason: FieldValueInvalid
                     end:
                       enum:
                         - archive
