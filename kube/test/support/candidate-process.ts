@@ -26,7 +26,8 @@ await runElected({
   times: { leaseDurationMs: 3_000, renewDeadlineMs: 2_000, retryMs: 300, endOfWorkMs: 10_000 },
   work: async (term) => {
     const client = createKubeClient({ transport, guard: term });
-    const options = { signal: stop.signal, fieldManager: identity, force: true };
+    // A stop waits for the answer, or the release of the lease could overtake the last write.
+    const options = { signal: new AbortController().signal, fieldManager: identity, force: true };
     // Keeps writing after its term, like code that ignores the signal.
     for (let n = 0; !stop.signal.aborted && (term.isHeld || n % 50 !== 0); n += 1) {
       await client
