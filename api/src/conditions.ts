@@ -87,3 +87,17 @@ export const CONDITION_REASONS = Object.freeze({
   /** ReplicationHealthy: some member has transactions that the cluster does not have. */
   errantTransactions: 'ErrantTransactions',
 });
+
+/** Whether the condition of this type is True. */
+export function isTrue(
+  cluster: {
+    readonly status?: {
+      readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+    };
+  },
+  type: string,
+): boolean {
+  return (
+    cluster.status?.conditions?.some((it) => it.type === type && it.status === 'True') ?? false
+  );
+}

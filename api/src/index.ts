@@ -36,8 +36,9 @@ export {
 } from './agent-protocol.ts';
 export * from './backup-config.ts';
 export * from './binlog-retention.ts';
+export * from './client-cnf.ts';
 export * from './cluster-config.ts';
-export { CONDITION_REASONS, CONDITION_TYPES } from './conditions.ts';
+export { CONDITION_REASONS, CONDITION_TYPES, isTrue } from './conditions.ts';
 export * from './copies.ts';
 export {
   applyDefaults,
@@ -60,6 +61,7 @@ export * from './histories.ts';
 export * from './host-pattern.ts';
 export * from './images.ts';
 export * from './ip.ts';
+export * from './label-selector.ts';
 export * from './local-store.ts';
 export { dropUnwritable } from './log-output.ts';
 export * from './maintenance-window.ts';
@@ -89,6 +91,7 @@ export * from './render-my-cnf.ts';
 export * from './restore-point.ts';
 export * from './schema/checker.ts';
 export type { FieldProblem } from './schema/field-problem.ts';
+export * from './scratch.ts';
 export * from './series.ts';
 export * from './sites.ts';
 export { computeStatus } from './status.ts';

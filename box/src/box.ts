@@ -1,10 +1,17 @@
-import { type Manifest, type MysqlCluster, type SwitchoverRequest, seriesOf } from '@radondb/api';
+import {
+  localName,
+  type Manifest,
+  type MysqlCluster,
+  type SwitchoverRequest,
+  seriesOf,
+} from '@radondb/api';
 import type { KubeClient } from '@radondb/kube';
+import { MachineError, NotFoundError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import type { Logger } from 'pino';
 import { applyFile } from './cluster/apply-file.ts';
 import { type Applied, checkApplied } from './cluster/check-applied.ts';
-import { clusterFolders, localName } from './cluster/cluster-folders.ts';
+import { clusterFolders } from './cluster/cluster-folders.ts';
 import { requireKeptPorts } from './cluster/cluster-ports.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import { dropCopiedWorkloads, leaveOriginalFolder } from './cluster/copied-folder.ts';
@@ -22,7 +29,6 @@ import type { BoxLayout } from './data-folder/layout.ts';
 import { type Lock, takeLock } from './data-folder/lock.ts';
 import { openDataFolder } from './data-folder/open.ts';
 import { requireSpace } from './data-folder/space.ts';
-import { MachineError, NotFoundError } from './errors.ts';
 import { writeFileAtomic } from './files/write-file-atomic.ts';
 import { createBoxLog } from './log.ts';
 import { type MachineOptions, startMachine } from './machine.ts';
@@ -79,7 +85,7 @@ export interface Box {
  * Locks the data folder, stops leftover processes, finds MySQL, starts the Kubernetes API, applies
  * the clusters, and runs their pods on this machine. On failure, it stops everything and releases
  * the lock.
- * @throws BoxError, or ToolMissingError if MySQL is not available
+ * @throws CommandError, or ToolMissingError if MySQL is not available
  */
 export async function startBox(options: BoxOptions): Promise<Box> {
   if (process.platform !== 'linux') {

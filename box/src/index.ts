@@ -1,19 +1,14 @@
-export { matchesSelector } from './api-server/store/selectors.ts';
 export type { Box } from './box.ts';
 export { clusterNames, readAppliedSpec } from './cluster/applied.ts';
-export { clientCnf, type Login } from './cluster/client-cnf.ts';
 export { readLastStatus } from './cluster/cluster-files.ts';
-export { localName } from './cluster/cluster-folders.ts';
 export {
   type ClusterView,
-  isTrue,
   type MemberView,
   reasonsNotReady,
 } from './cluster/cluster-view.ts';
 export { readCredentials } from './cluster/credentials.ts';
 export { readLocalState } from './cluster/local-state.ts';
 export { upgradeWarnings } from './cluster/upgrade-warnings.ts';
-export * from './command-name.ts';
 export { type BoxClient, connectBox } from './control/client.ts';
 export { originalOf } from './data-folder/identity.ts';
 export {
@@ -25,18 +20,8 @@ export {
 } from './data-folder/layout.ts';
 export { findHolder, heldMessage } from './data-folder/lock.ts';
 export { isDataFolder, openDataFolder } from './data-folder/open.ts';
-export {
-  BoxFailedError,
-  DataRefusedError,
-  HeldError,
-  MachineError,
-  NotFoundError,
-  PortInUseError,
-  SpecRefusedError,
-} from './errors.ts';
 export { lastLines } from './kubelet/agent-log.ts';
 export { type LogLine, parseLogLine } from './kubelet/plain-log-line.ts';
-export { LOOPBACK } from './ports/free-port.ts';
 export { endAll, waitForEnd } from './processes/end-processes.ts';
 export { endOrphans, findOrphans } from './processes/orphans.ts';
 export { startBox } from './start-box.ts';

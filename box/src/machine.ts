@@ -1,10 +1,9 @@
 /** Configures this machine as a node: the folders of pods and their environment variables. */
 import { join } from 'node:path';
-import { clusterOfMember, LOCAL_STORE_CLAIM, possibleMembers } from '@radondb/api';
+import { clusterOfMember, LOCAL_STORE_CLAIM, localName, possibleMembers } from '@radondb/api';
 import { BACKUP_OF_LABEL } from '@radondb/api/v1';
 import type { KubeClient, KubeObject } from '@radondb/kube';
 import type { Logger } from 'pino';
-import { localName } from './cluster/cluster-folders.ts';
 import { AGENT_IMAGE } from './control-plane/agent-image.ts';
 import type { ApiAddress } from './control-plane/supervise.ts';
 import { type BoxLayout, clusterLayout, memberLayout } from './data-folder/layout.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandName } from '../src/command-name.ts';
+import { commandName } from '../../runtime/src/command/name.ts';
 
 const PATH = '/usr/bin:/opt/tools/bin/';
 

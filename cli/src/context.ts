@@ -1,4 +1,5 @@
-import { type BoxLayout, boxLayout, defaultDataFolder, quote } from '@radondb/box';
+import { type BoxLayout, boxLayout, defaultDataFolder } from '@radondb/box';
+import { quote } from '@radondb/runtime/command';
 import type { Terminal } from './terminal.ts';
 
 export { quote };

@@ -5,8 +5,11 @@ import {
   NotFoundError,
   PortInUseError,
   SpecRefusedError,
-} from '@radondb/box';
+  UsageError,
+} from '@radondb/runtime/command';
 import { KubeMissingError, ToolMissingError } from '@radondb/tools';
+
+export { NotDoneError, UsageError } from '@radondb/runtime/command';
 
 /** What the process ends with. Scripts may rely on these. */
 export const EXIT = Object.freeze({
@@ -40,12 +43,6 @@ Exit codes:
   "radondb mysql" exits with the exit code of the mysql client.
 `;
 
-/** The command line or the file that it names is not right. */
-export class UsageError extends Error {
-  override readonly name = 'UsageError';
-  readonly code = 'usage';
-}
-
 /** The API server says that this person may not do it. */
 export class ForbiddenError extends Error {
   override readonly name = 'ForbiddenError';
@@ -56,12 +53,6 @@ export class ForbiddenError extends Error {
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
   readonly code = 'connection';
-}
-
-/** It was refused, has failed, or has not been done in time: the message says which and what to do. */
-export class NotDoneError extends Error {
-  override readonly name = 'NotDoneError';
-  readonly code = 'not-done';
 }
 
 /** The command's own exit code says it all: its message was printed, or there is none. */

@@ -1,16 +1,14 @@
+import type { Login } from '@radondb/api';
 import {
   type BoxLayout,
   clusterLayout,
   clusterNames,
-  commandName,
   isDataFolder,
-  LOOPBACK,
-  type Login,
-  NotFoundError,
   originalOf,
   readCredentials,
   readLocalState,
 } from '@radondb/box';
+import { commandName, LOOPBACK, NotFoundError } from '@radondb/runtime/command';
 
 /** How the application account of a cluster logs in. @throws NotFoundError when there is no such cluster. */
 export async function readLogin(

@@ -1,10 +1,5 @@
-import {
-  type BoxClient,
-  type BoxLayout,
-  commandName,
-  connectBox,
-  NotFoundError,
-} from '@radondb/box';
+import { type BoxClient, type BoxLayout, connectBox } from '@radondb/box';
+import { commandName, NotFoundError } from '@radondb/runtime/command';
 
 /** The running box. @throws NotFoundError that says how to start one. */
 export async function requireBox(layout: BoxLayout): Promise<BoxClient> {

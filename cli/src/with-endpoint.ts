@@ -3,9 +3,9 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Login } from '@radondb/api';
 import { MEMBER_PORTS } from '@radondb/api';
 import { isMigrating } from '@radondb/api/status';
-import type { Login } from '@radondb/box';
 import { type Context, layoutOf } from './context.ts';
 import { NotDoneError } from './exit-codes.ts';
 import { getCluster } from './kube/clusters.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { requireRoom, watchSpace } from '../../transfer/src/tables/room.ts';
+import { describeChildren } from '../../transfer/src/tables/surprises.ts';
+import { wantedOf } from '../../transfer/src/tables/wanted.ts';
 import { isolate } from '../src/restore/tables/isolation.ts';
-import { requireRoom, watchSpace } from '../src/restore/tables/room.ts';
-import { describeChildren } from '../src/restore/tables/surprises.ts';
-import { wantedOf } from '../src/restore/tables/wanted.ts';
 
 const GIB = 2 ** 30;
 const service = (selector, targetPort = 3306) => ({

@@ -4,9 +4,9 @@ import { Readable } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
 import { SCHEMA_PRIVILEGES } from '@radondb/api/v1';
 import { definerAccount } from '@radondb/mysql/accounts';
-import { Definers } from '../../cli/src/import/definers.ts';
-import { Importer } from '../../cli/src/import/importer.ts';
 import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
+import { Definers } from '../../transfer/src/import/definers.ts';
+import { Importer } from '../../transfer/src/import/importer.ts';
 import { findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';
 import { openSingleServer, type SingleServer } from '../support/single-server.ts';
 

@@ -5,7 +5,8 @@ import { once } from 'node:events';
 import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { clientCnf, clusterLayout, openDataFolder } from '@radondb/box';
+import { clientCnf } from '@radondb/api';
+import { clusterLayout, openDataFolder } from '@radondb/box';
 import type { MysqlInstallation } from '@radondb/tools';
 import { openMysqldSandbox } from './mysqld-sandbox.ts';
 

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { definerAccount } from '@radondb/mysql/accounts';
 import type { MysqlInstallation } from '@radondb/tools';
-import { takeTurn } from '../../cli/src/restore/tables/live.ts';
-import { removeStaging } from '../../cli/src/restore/tables/swap.ts';
-import { Transfer } from '../../cli/src/restore/tables/transfer.ts';
-import { wantedOf } from '../../cli/src/restore/tables/wanted.ts';
 import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
+import { takeTurn } from '../../transfer/src/tables/live.ts';
+import { removeStaging } from '../../transfer/src/tables/swap.ts';
+import { Transfer } from '../../transfer/src/tables/transfer.ts';
+import { wantedOf } from '../../transfer/src/tables/wanted.ts';
 import { NEVER, type SandboxMember } from './mysqld-sandbox.ts';
 import { openSingleServer } from './single-server.ts';
 
@@ -84,6 +84,10 @@ export async function openTransfer(
               signal: NEVER,
               requireRoom: () => {},
               hasConsumers: false,
+            },
+            open: {
+              scratch: () => connectToPrimary(source.login),
+              live: () => connectToPrimary(target.login).then(spied),
             },
             openDefiner: () =>
               connectToPrimary({ ...target.login, ...definerAccount(agent.password) }).then(spied),

@@ -1,10 +1,10 @@
 import { mkdir, rm } from 'node:fs/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { isRecord } from '@radondb/api';
+import { DataRefusedError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import { parse, stringify } from 'yaml';
 import { type BoxLayout, clusterLayout } from '../data-folder/layout.ts';
-import { DataRefusedError } from '../errors.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { clusterFolders } from './cluster-folders.ts';
 import { readLocalState } from './local-state.ts';

@@ -5,8 +5,8 @@ import {
   type MysqlCluster,
   validateMysqlClusterUpdate,
 } from '@radondb/api';
+import { SpecRefusedError } from '@radondb/runtime/command';
 import { type BoxLayout, clusterLayout } from '../data-folder/layout.ts';
-import { SpecRefusedError } from '../errors.ts';
 import { readAppliedSpec } from './applied.ts';
 import { clusterFolders } from './cluster-folders.ts';
 import { readLocalState } from './local-state.ts';

@@ -8,14 +8,3 @@ export async function clusterFolders(
   const names = await readdir(layout.clusters).catch(() => []);
   return names.toSorted().map((name) => ({ name, files: clusterLayout(layout, name) }));
 }
-
-/** The name of a cluster in commands and paths: `NAME`, or `NAMESPACE~NAME` outside `default`. */
-export function localName({
-  namespace = 'default',
-  name,
-}: {
-  readonly namespace?: string;
-  readonly name: string;
-}): string {
-  return namespace === 'default' ? name : `${namespace}~${name}`;
-}

@@ -2,14 +2,13 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TlsMaterial } from '@radondb/agent-client';
-import { clientBundle, proxyTlsFiles, TLS_FILES } from '@radondb/api';
+import { clientBundle, clientCnf, proxyTlsFiles, TLS_FILES } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
+import { LOOPBACK } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import type { ClusterLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import type { TlsFiles } from '../pki/pki.ts';
-import { LOOPBACK } from '../ports/free-port.ts';
-import { clientCnf } from './client-cnf.ts';
 import type { ApplicationCredentials } from './credentials.ts';
 
 /** The parts of the Secrets `NAME-credentials`, `NAME-ca` and `NAME-tls`. */

@@ -21,13 +21,6 @@ export interface ClusterView {
   readonly failovers: readonly FailoverRecord[];
 }
 
-/** Whether the condition of this type is True. */
-export function isTrue(cluster: MysqlCluster, type: string): boolean {
-  return (
-    cluster.status?.conditions?.some((it) => it.type === type && it.status === 'True') ?? false
-  );
-}
-
 /** The reasons why a cluster is not Ready: failed agents first, then conditions and members. */
 export function reasonsNotReady(view: ClusterView): readonly string[] {
   const agents = view.members

@@ -1,5 +1,5 @@
 import { isRecord } from '@radondb/api';
-import { DataRefusedError } from '../errors.ts';
+import { DataRefusedError } from '@radondb/runtime/command';
 import { readJson } from '../files/read-json.ts';
 
 /** The account that people and applications use. */

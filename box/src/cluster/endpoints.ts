@@ -1,7 +1,6 @@
 import { createProxy, type ProxyOptions, type TcpProxy } from '@radondb/proxy';
 import { codeOf } from '@radondb/runtime';
-import { PortInUseError } from '../errors.ts';
-import { LOOPBACK } from '../ports/free-port.ts';
+import { LOOPBACK, PortInUseError } from '@radondb/runtime/command';
 import type { ClusterPorts } from '../ports/port-plan.ts';
 
 /** The two stable client addresses of a local cluster, like its Services on Kubernetes. */

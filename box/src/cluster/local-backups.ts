@@ -1,5 +1,5 @@
 import { LOCAL_STORE, LOCAL_STORE_CLAIM, type MysqlCluster } from '@radondb/api';
-import { SpecRefusedError } from '../errors.ts';
+import { SpecRefusedError } from '@radondb/runtime/command';
 
 const MODES = ['on', 'manual', 'off'];
 

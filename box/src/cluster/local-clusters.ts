@@ -8,6 +8,8 @@ import {
   CLUSTER_LABEL,
   configMapName,
   credentialsSecretName,
+  isTrue,
+  localName,
   type MysqlCluster,
   parseClusterConfig,
   tlsSecretName,
@@ -21,10 +23,9 @@ import { type BoxLayout, type ClusterLayout, clusterLayout } from '../data-folde
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import { pickBinlogPort, pickClusterPorts, withMemberPorts } from '../ports/port-plan.ts';
 import { forgetAppliedSpec } from './applied.ts';
-import { localName } from './cluster-folders.ts';
 import { pickedPorts } from './cluster-ports.ts';
 import { readClusterSecrets, saveClusterSecrets } from './cluster-secrets.ts';
-import { type ClusterView, isTrue } from './cluster-view.ts';
+import type { ClusterView } from './cluster-view.ts';
 import { type LocalCluster, openLocalCluster } from './local-cluster.ts';
 import { type LocalState, newLocalState, readLocalState, writeLocalState } from './local-state.ts';
 

@@ -1,5 +1,5 @@
 import { isRecord } from '@radondb/api';
-import { DataRefusedError } from '../errors.ts';
+import { DataRefusedError } from '@radondb/runtime/command';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import type { ClusterPorts } from '../ports/port-plan.ts';

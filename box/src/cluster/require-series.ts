@@ -2,12 +2,11 @@
  * Finds or downloads mysqld for the release series (such as 8.4) of each new cluster. This happens
  * before the cluster is stored, because its version cannot be lowered afterwards.
  */
-import { applyDefaults, type MysqlCluster } from '@radondb/api';
+import { applyDefaults, localName, type MysqlCluster } from '@radondb/api';
+import { SpecRefusedError } from '@radondb/runtime/command';
 import { findMysqld, ToolMissingError } from '@radondb/tools';
-import { SpecRefusedError } from '../errors.ts';
 import { seriesOfImage } from '../image-series.ts';
 import type { Target } from './apply-target.ts';
-import { localName } from './cluster-folders.ts';
 import { storedClusters } from './stored-clusters.ts';
 
 /**

@@ -1,8 +1,7 @@
 /** Prevents the sample cluster of `radondb up` from reusing the volumes of a deleted cluster. */
 import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
 import { PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
-import { commandName, quote } from '../command-name.ts';
-import { SpecRefusedError } from '../errors.ts';
+import { commandName, quote, SpecRefusedError } from '@radondb/runtime/command';
 import type { Target } from './apply-target.ts';
 
 /** @throws SpecRefusedError if the sample would adopt retained claims */

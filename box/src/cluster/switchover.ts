@@ -5,7 +5,7 @@ import {
   PeerUnreachableError,
 } from '@radondb/agent-client';
 import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
-import { BoxFailedError, NotFoundError } from '../errors.ts';
+import { BoxFailedError, NotFoundError } from '@radondb/runtime/command';
 
 const MAX_ATTEMPTS = 6;
 

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
-import { localName } from '../cluster/cluster-folders.ts';
+import { localName } from '@radondb/api';
+import { LOOPBACK } from '@radondb/runtime/command';
 import { readLocalState } from '../cluster/local-state.ts';
 import { boxLayout, clusterLayout } from '../data-folder/layout.ts';
-import { LOOPBACK } from '../ports/free-port.ts';
 
 /**
  * Where programs on this machine reach the primary of a cluster. They cannot resolve Service names.

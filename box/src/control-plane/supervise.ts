@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { BoxFailedError, PortInUseError } from '@radondb/runtime/command';
 import type { Logger } from 'pino';
-import { BoxFailedError, PortInUseError } from '../errors.ts';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';
 import { createBackoff } from '../kubelet/backoff.ts';
 import { takeFreePort } from '../ports/free-port.ts';

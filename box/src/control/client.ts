@@ -9,11 +9,10 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { codeOf, timeoutSignal } from '@radondb/runtime';
+import { BoxFailedError, LOOPBACK, NotFoundError } from '@radondb/runtime/command';
 import { responseOf } from '@radondb/runtime/http';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { BoxFailedError, NotFoundError } from '../errors.ts';
-import { LOOPBACK } from '../ports/free-port.ts';
 import { type ControlAddress, readControlAddress } from './address.ts';
 import type { BoxInfo } from './server.ts';
 

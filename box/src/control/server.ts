@@ -9,12 +9,11 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { messageOf } from '@radondb/runtime';
+import { CommandError, LOOPBACK, NotFoundError } from '@radondb/runtime/command';
 import { listen } from '@radondb/runtime/http';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { BoxError, NotFoundError } from '../errors.ts';
-import { LOOPBACK } from '../ports/free-port.ts';
 import {
   type ControlAddress,
   mayUseSocket,
@@ -38,7 +37,7 @@ export interface BoxControl {
   views(): readonly ClusterView[];
   /** Resolves when `clusters` and `views` are up to date. */
   refresh?(): Promise<void>;
-  /** @throws BoxError when it is refused or fails. */
+  /** @throws CommandError when it is refused or fails. */
   switchover(cluster: string, order: SwitchoverRequest): Promise<SwitchoverAnswer>;
   /** Begins to stop everything. */
   down(): void;
@@ -104,13 +103,13 @@ const answerError: ErrorRequestHandler = (error: unknown, _request, response, ne
     next(error);
     return;
   }
-  const code = error instanceof BoxError ? error.code : 'failed';
+  const code = error instanceof CommandError ? error.code : 'failed';
   const status =
     error instanceof NotFoundError
       ? 404
       : error instanceof ProtocolError
         ? 400
-        : error instanceof BoxError
+        : error instanceof CommandError
           ? 409
           : 500;
   response.status(status).json({ code, message: messageOf(error), details: [] });

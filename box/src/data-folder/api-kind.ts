@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRecord } from '@radondb/api';
-import { DataRefusedError } from '../errors.ts';
+import { DataRefusedError } from '@radondb/runtime/command';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import type { BoxLayout } from './layout.ts';

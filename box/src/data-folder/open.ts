@@ -3,7 +3,7 @@ import { access, mkdir, readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isRecord } from '@radondb/api';
 import { codeOf, messageOf } from '@radondb/runtime';
-import { DataRefusedError, MachineError } from '../errors.ts';
+import { DataRefusedError, MachineError } from '@radondb/runtime/command';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { type BoxLayout, boxLayout } from './layout.ts';

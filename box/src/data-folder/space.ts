@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { formatBytes } from '@radondb/api';
-import { MachineError } from '../errors.ts';
+import { MachineError } from '@radondb/runtime/command';
 
 const MIB = 1024 * 1024;
 /** The initial space for a member: an empty server, its redo log, binlogs and room to grow. */

@@ -1,5 +1,5 @@
+import { DataRefusedError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
-import { DataRefusedError } from '../errors.ts';
 
 /**
  * Parses a JSON file without validating its content. Returns null if the file does not exist.

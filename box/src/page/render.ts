@@ -1,6 +1,7 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
+import { isTrue } from '@radondb/api';
 import { describeLag, describeRecoverable, needsAttention } from '@radondb/api/status';
-import { type ClusterView, isTrue, type MemberView } from '../cluster/cluster-view.ts';
+import type { ClusterView, MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
 import { type Html, html } from './html.ts';
 import type { Loads } from './load-history.ts';

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
+import { LOOPBACK } from '@radondb/runtime/command';
 import { listen } from '@radondb/runtime/http';
 import express, { type Express, type RequestHandler, type Response } from 'express';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { LOOPBACK } from '../ports/free-port.ts';
 import { renderDocument } from './document.ts';
 import { LoadSampler } from './load-sampler.ts';
 import { renderClusters } from './render.ts';

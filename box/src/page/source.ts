@@ -1,6 +1,6 @@
 /** What differs between the page of a local runtime and that of a Kubernetes namespace. */
 import { MEMBER_PORTS, type MemberStatus } from '@radondb/api';
-import { commandName } from '../command-name.ts';
+import { commandName } from '@radondb/runtime/command';
 
 export interface PageSource {
   /** A command line that the user can paste, for words such as `mysql demo`. */

@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509';
+import { DataRefusedError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
-import { DataRefusedError } from '../errors.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 /** The paths of PEM files, as in AgentConfig.tls or mysqld's ssl_ca, ssl_cert and ssl_key. */

@@ -1,9 +1,8 @@
 import { createServer } from 'node:net';
+import { BoxFailedError, LOOPBACK } from '@radondb/runtime/command';
 import { listen } from '@radondb/runtime/http';
-import { BoxFailedError } from '../errors.ts';
 
 /** The local runtime listens only on loopback. */
-export const LOOPBACK = '127.0.0.1';
 
 export async function isFreePort(port: number, host = LOOPBACK): Promise<boolean> {
   const server = createServer();

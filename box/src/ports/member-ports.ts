@@ -1,5 +1,5 @@
 import { ADMIN_PORT, MEMBER_PORTS } from '@radondb/api';
-import { PortInUseError } from '../errors.ts';
+import { PortInUseError } from '@radondb/runtime/command';
 import { portsInUse } from './require-free.ts';
 
 /**

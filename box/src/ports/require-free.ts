@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { PortInUseError } from '../errors.ts';
+import { LOOPBACK, PortInUseError } from '@radondb/runtime/command';
 import { commandLineOf, pidWithOpenFile } from '../processes/proc.ts';
-import { isFreePort, LOOPBACK } from './free-port.ts';
+import { isFreePort } from './free-port.ts';
 
 /** A port and its description for error messages, such as `mysqld of demo-0`. */
 export interface NamedPort {

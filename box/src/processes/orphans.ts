@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { MachineError } from '../errors.ts';
+import { MachineError } from '@radondb/runtime/command';
 import { endAll, signalAll, waitForEnd } from './end-processes.ts';
 import { commandLineOf, listPids, type ProcessIdentity, startTimeOf } from './proc.ts';
 

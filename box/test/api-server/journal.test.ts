@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { DataRefusedError } from '../../../runtime/src/command/errors.ts';
 import { Journal } from '../../src/api-server/journal/journal.ts';
 import type { KubeObject } from '../../src/api-server/object.ts';
 import { Store, WriteConflict } from '../../src/api-server/store/store.ts';
-import { DataRefusedError } from '../../src/errors.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 function object(name: string, data: string): KubeObject {

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { matchesSelector } from '@radondb/api';
 import { decodeContinue, encodeContinue } from '../../src/api-server/store/continue-token.ts';
-import {
-  matchesSelector,
-  parseFieldSelector,
-  parseLabelSelector,
-} from '../../src/api-server/store/selectors.ts';
+import { parseFieldSelector, parseLabelSelector } from '../../src/api-server/store/selectors.ts';
 
 const LABELS = { app: 'demo', tier: 'gold', 'radondb.com/cluster': 'c', n: '5' };
 

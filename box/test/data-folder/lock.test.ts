@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
+import { HeldError } from '../../../runtime/src/command/errors.ts';
 import { findHolder, takeLock } from '../../src/data-folder/lock.ts';
 import { openDataFolder } from '../../src/data-folder/open.ts';
-import { HeldError } from '../../src/errors.ts';
 import { bootId, startTimeOf } from '../../src/processes/proc.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

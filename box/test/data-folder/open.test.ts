@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { DataRefusedError, MachineError } from '../../../runtime/src/command/errors.ts';
 import { boxLayout, defaultDataFolder } from '../../src/data-folder/layout.ts';
 import { folderError, isDataFolder, openDataFolder } from '../../src/data-folder/open.ts';
 import { requireSpace } from '../../src/data-folder/space.ts';
-import { DataRefusedError, MachineError } from '../../src/errors.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 test('an empty or missing folder becomes a data folder, and stays one', async (t) => {

@@ -5,26 +5,26 @@ import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { MysqlCluster } from '@radondb/api';
+import { isTrue } from '@radondb/api';
 import { createKubeClient, createTransport, type KubeClient } from '@radondb/kube';
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '@radondb/kube/resources';
-import { eventually } from '../../../test/support/wait.ts';
-import { type Box, startBox } from '../../src/box.ts';
-import { saveAppliedSpec } from '../../src/cluster/applied.ts';
-import { applyToRunning } from '../../src/cluster/apply-file.ts';
-import { checkApplied } from '../../src/cluster/check-applied.ts';
-import { isTrue } from '../../src/cluster/cluster-view.ts';
-import { readLocalState } from '../../src/cluster/local-state.ts';
-import { connectBox } from '../../src/control/client.ts';
-import { boxLayout, clusterLayout, memberLayout } from '../../src/data-folder/layout.ts';
-import { openDataFolder } from '../../src/data-folder/open.ts';
 import {
   BoxFailedError,
   HeldError,
   NotFoundError,
   PortInUseError,
   SpecRefusedError,
-} from '../../src/errors.ts';
+} from '../../../runtime/src/command/errors.ts';
+import { eventually } from '../../../test/support/wait.ts';
+import { type Box, startBox } from '../../src/box.ts';
+import { saveAppliedSpec } from '../../src/cluster/applied.ts';
+import { applyToRunning } from '../../src/cluster/apply-file.ts';
+import { checkApplied } from '../../src/cluster/check-applied.ts';
+import { readLocalState } from '../../src/cluster/local-state.ts';
+import { connectBox } from '../../src/control/client.ts';
+import { boxLayout, clusterLayout, memberLayout } from '../../src/data-folder/layout.ts';
+import { openDataFolder } from '../../src/data-folder/open.ts';
 import { findOrphans } from '../../src/processes/orphans.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

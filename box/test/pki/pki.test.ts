@@ -5,7 +5,7 @@ import { readFileSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import test from 'node:test';
 import { connect, createServer } from 'node:tls';
-import { DataRefusedError } from '../../src/errors.ts';
+import { DataRefusedError } from '../../../runtime/src/command/errors.ts';
 import { openPki, type TlsFiles } from '../../src/pki/pki.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

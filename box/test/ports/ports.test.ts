@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import test from 'node:test';
-import { PortInUseError } from '../../src/errors.ts';
+import { PortInUseError } from '../../../runtime/src/command/errors.ts';
 import { isFreePort } from '../../src/ports/free-port.ts';
 import { requireMemberPorts } from '../../src/ports/member-ports.ts';
 import { pickBinlogPort, pickClusterPorts } from '../../src/ports/port-plan.ts';

@@ -1,8 +1,8 @@
 /** Backups as the API server has them. */
 import { type Backup, backupTimeOf } from '@radondb/api/v1';
-import { NotFoundError } from '@radondb/box';
 import { isNotFound } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
+import { NotFoundError } from '@radondb/runtime/command';
 import type { KubeAccess } from '../kube/connect.ts';
 import { listAll } from '../kube/list-all.ts';
 

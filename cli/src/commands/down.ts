@@ -2,9 +2,7 @@ import { readdir, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import {
-  BoxFailedError,
   type BoxLayout,
-  commandName,
   connectBox,
   endAll,
   endOrphans,
@@ -12,6 +10,7 @@ import {
   isDataFolder,
   waitForEnd,
 } from '@radondb/box';
+import { BoxFailedError, commandName } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';

@@ -1,15 +1,15 @@
+import type { Login } from '@radondb/api';
 import { formatBytes } from '@radondb/api';
-import type { Login } from '@radondb/box';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
-import { messageOf } from '@radondb/runtime';
+import { count, messageOf } from '@radondb/runtime';
+import { scopesOf } from '@radondb/transfer/names';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
-import { scopesOf } from '../dump/selection.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
-import { count, withProgress } from '../transfer/progress.ts';
+import { withProgress } from '../transfer/progress.ts';
 import { withEndpoint } from '../with-endpoint.ts';
 
 export function dumpCommand(context: Context): Command {
@@ -35,7 +35,7 @@ async function connect(
   // Loaded on demand: the MySQL driver would slow the start of every other command.
   const { listSchemas } = await import('@radondb/mysql/client');
   const { connectToPrimary } = await import('../transfer/connection.ts');
-  const { openFullView, READING } = await import('../transfer/full-view.ts');
+  const { openFullView, READING } = await import('@radondb/transfer/session');
   const { session, isInternal } = await openFullView({
     openApplication: () => connectToPrimary(login),
     openInternal: async () => {
@@ -60,7 +60,7 @@ async function runDump(
   names: readonly string[],
 ) {
   const { SqlError } = await import('@radondb/mysql/client');
-  const { Dumper } = await import('../dump/dumper.ts');
+  const { Dumper } = await import('@radondb/transfer/dump');
   const dumper = new Dumper(connection, process.stdout);
   const amount = (): string => `${count(dumper.rows, 'row')}, ${formatBytes(dumper.bytes)}`;
   const place = (): string =>

@@ -6,9 +6,9 @@ import {
   readFencedMembers,
   writeFencedMembers,
 } from '@radondb/api';
-import { NotFoundError } from '@radondb/box';
 import { isConflict } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { NotFoundError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

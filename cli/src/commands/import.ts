@@ -1,12 +1,12 @@
-import type { Login } from '@radondb/box';
+import type { Login } from '@radondb/api';
 import { isSystemSchema, limitGarbage } from '@radondb/mysql/sql';
+import type { Source } from '@radondb/transfer/import';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
-import type { Source } from '../import/importer.ts';
-import { findSource } from '../import/source.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
+import { findSource } from '../transfer/import-source.ts';
 import { withProgress } from '../transfer/progress.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 import { withEndpoint } from '../with-endpoint.ts';
@@ -51,9 +51,9 @@ async function runImport(
   const { database, overwrite = false, allowUnencrypted = false } = options;
   // Loaded on demand: the MySQL driver would slow the start of every other command.
   const { connectToPrimary } = await import('../transfer/connection.ts');
-  const { Importer } = await import('../import/importer.ts');
-  const { describeFailure, describeProgress } = await import('../import/explain.ts');
-  const { Definers } = await import('../import/definers.ts');
+  const { Definers, describeFailure, describeProgress, Importer } = await import(
+    '@radondb/transfer/import'
+  );
   const connection = await connectToPrimary(login);
   const definers = new Definers(connection, async () => {
     const { definerOpener } = await import('../restore/tables/definers.ts');

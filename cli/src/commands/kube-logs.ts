@@ -2,9 +2,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
-import { NotFoundError } from '@radondb/box';
 import { ApiError } from '@radondb/kube';
 import { messageOf } from '@radondb/runtime';
+import { NotFoundError } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';

@@ -1,7 +1,7 @@
 /** `status` of a Kubernetes cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
-import { isTrue } from '@radondb/box';
+import { isTrue } from '@radondb/api';
 import type { Context } from '../context.ts';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';

@@ -1,6 +1,6 @@
+import { parseName } from '@radondb/transfer/names';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
-import { parseName } from '../dump/selection.ts';
 import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
 import type { Query } from '../find/pages.ts';
@@ -106,7 +106,7 @@ export function restoreCommand(context: Context): Command {
       ...(toEnd && ({ end: 'archive' } as const)),
     };
     const { terminal } = context;
-    const { wantedByDatabase } = await import('../restore/tables/wanted.ts');
+    const { wantedByDatabase } = await import('@radondb/transfer/names');
     const wanted = wantedByDatabase(given);
     if (wanted.length > 1 && !(time || beforeGtid || afterGtid))
       throw new UsageError(

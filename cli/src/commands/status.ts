@@ -5,13 +5,12 @@ import {
   type ClusterView,
   clusterLayout,
   clusterNames,
-  commandName,
   connectBox,
   isDataFolder,
-  NotFoundError,
   readAppliedSpec,
   readLastStatus,
 } from '@radondb/box';
+import { commandName, NotFoundError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, dataArgument, layoutOf } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';

@@ -1,6 +1,6 @@
 /** What every cluster says of itself. */
 import type { MysqlCluster } from '@radondb/api';
-import { isTrue } from '@radondb/box';
+import { isTrue } from '@radondb/api';
 import type { KubeAccess } from '../kube/connect.ts';
 import { lookAround, NOTHING_AROUND } from '../status/surroundings.ts';
 import { whyNotReady } from '../status/why-not-ready.ts';

@@ -1,8 +1,8 @@
 /** Turns what the writer saw, and what the members hold, into the rows of the table. Pure. */
 import type { DrillHistory, MysqlCluster } from '@radondb/api';
 import { type Attempt, checkSet, longestMs, outages, percentile } from '@radondb/mysql/checker';
+import { count } from '@radondb/runtime';
 import { renderTable } from '../output/table.ts';
-import { count } from '../transfer/progress.ts';
 
 /** A figure is null if it was not measured. */
 export interface StepResult {

@@ -1,7 +1,7 @@
 /** `radondb drill`, from the manifest to the exit code. */
 import { randomBytes } from 'node:crypto';
 import type { DrillLoad } from '@radondb/api';
-import { localName } from '@radondb/box';
+import { localName } from '@radondb/api';
 import { type Context, layoutOf } from '../context.ts';
 import { EXIT, ExitError, NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';

@@ -3,13 +3,13 @@ import type { V1PodSpec } from '@kubernetes/client-node';
 import {
   clusterLabels,
   DRILL_LABEL,
+  matchesSelector,
   PROXY_OF_LABEL,
   READS_LABEL,
   ROLE_LABEL,
   recordOf,
 } from '@radondb/api';
 import { BACKUP_OF_LABEL, type LabelSelector } from '@radondb/api/v1';
-import { matchesSelector } from '@radondb/box';
 import type { KubeObject, Resource } from '@radondb/kube';
 import { POD_DISRUPTION_BUDGETS, PODS, SERVICES } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';

@@ -1,8 +1,8 @@
 /** MysqlClusters as the API server has them. */
 import type { MysqlCluster } from '@radondb/api';
-import { NotFoundError } from '@radondb/box';
 import { isNotFound, type KubeObject } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { NotFoundError } from '@radondb/runtime/command';
 import type { KubeAccess } from './connect.ts';
 import { explainKubeError } from './explain-error.ts';
 import { listAll } from './list-all.ts';

@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { commandName } from '@radondb/box';
 import {
   createKubeClient,
   createTransport,
@@ -18,6 +17,7 @@ import {
   type KubeconfigSource,
 } from '@radondb/kube/kubeconfig';
 import { messageOf } from '@radondb/runtime';
+import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument, layoutOf, quote } from '../context.ts';
 import { ConnectionError } from '../exit-codes.ts';
 import { requireBox } from '../running-box.ts';

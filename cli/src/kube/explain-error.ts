@@ -1,6 +1,7 @@
 /** What the API server's refusals mean to a person, and what to do. */
-import { NotFoundError } from '@radondb/box';
+
 import { ApiError, ApiUnreachableError, isNotFound } from '@radondb/kube';
+import { NotFoundError } from '@radondb/runtime/command';
 import { ConnectionError, ForbiddenError } from '../exit-codes.ts';
 
 const RIGHTS = 'docs/reference/cli.md lists what each command needs';

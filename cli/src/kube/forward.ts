@@ -2,8 +2,8 @@
 
 import { createServer, type Socket } from 'node:net';
 import { type Duplex, PassThrough, Writable } from 'node:stream';
-import { LOOPBACK } from '@radondb/box';
 import { messageOf } from '@radondb/runtime';
+import { LOOPBACK } from '@radondb/runtime/command';
 import { listen } from '@radondb/runtime/http';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from './connect.ts';

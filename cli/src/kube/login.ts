@@ -1,8 +1,8 @@
 /** How the application account of a cluster logs in, from its Secret. */
-import { credentialsSecretName } from '@radondb/api';
-import { type Login, NotFoundError } from '@radondb/box';
+import { credentialsSecretName, type Login } from '@radondb/api';
 import { isNotFound } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
+import { NotFoundError } from '@radondb/runtime/command';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
 

@@ -1,6 +1,6 @@
-import { CONDITION_REASONS, type MemberStatus, type MysqlCluster } from '@radondb/api';
+import { CONDITION_REASONS, isTrue, type MemberStatus, type MysqlCluster } from '@radondb/api';
 import { isMigrating, isSiteCondition, needsAttention } from '@radondb/api/status';
-import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
+import type { ClusterView, MemberView } from '@radondb/box';
 import type { Terminal } from '../terminal.ts';
 import { binlogLines } from './binlog-lines.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';

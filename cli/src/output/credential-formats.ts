@@ -1,4 +1,4 @@
-import { clientCnf, type Login } from '@radondb/box';
+import { clientCnf, type Login } from '@radondb/api';
 import { InvalidArgumentError } from 'commander';
 
 export const CREDENTIAL_FORMATS = ['dsn', 'env', 'mycnf', 'json'] as const;

@@ -3,7 +3,7 @@
 import type { MysqlCluster } from '@radondb/api';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
-import { count } from '../transfer/progress.ts';
+import { count } from '@radondb/runtime';
 import { renderTable } from './table.ts';
 
 const AFTER_CUTOVER = ['SourceInUse', 'SourceWatched', 'AccountsMigrated'];

@@ -3,7 +3,7 @@ import { describeRestoreTo, formatBytes } from '@radondb/api';
 import type { PlanRestoreAnswer } from '@radondb/api/agent-protocol';
 import type { RestoreTo } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
-import { count } from '../transfer/progress.ts';
+import { count } from '@radondb/runtime';
 import type { Copy } from './copy-spec.ts';
 
 export function describePlan(plan: PlanRestoreAnswer, to: RestoreTo): string[] {

@@ -10,7 +10,6 @@ import type {
 } from '@radondb/api/agent-protocol';
 import { isBackupId } from '@radondb/api/backup';
 import type { RestoreFrom, RestoreTo } from '@radondb/api/v1';
-import { NotFoundError } from '@radondb/box';
 import {
   describeOtherStores,
   type ResolvedSource,
@@ -19,6 +18,7 @@ import {
   withSecrets,
 } from '@radondb/kube/clusters';
 import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { NotFoundError } from '@radondb/runtime/command';
 import { listBackups, noSuchBackup } from '../backup/objects.ts';
 import { ConnectionError, ForbiddenError, NotDoneError } from '../exit-codes.ts';
 import { agentOf, getIfExists, withAgent } from '../kube/agent.ts';

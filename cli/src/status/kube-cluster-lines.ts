@@ -1,8 +1,8 @@
 /** A MysqlCluster of a Kubernetes cluster as lines of text. */
 
 import type { MemberStatus, MysqlCluster } from '@radondb/api';
+import { isTrue } from '@radondb/api';
 import { printable } from '@radondb/api/logs';
-import { isTrue } from '@radondb/box';
 import { binlogLines } from '../output/binlog-lines.ts';
 import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from '../output/cluster-table.ts';
 import { failoverEstimateOf } from '../output/failover-estimate.ts';

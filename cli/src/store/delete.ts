@@ -4,8 +4,8 @@ import { backupsFolder, isBackupId, type Timeline, timelineFolder } from '@radon
 import { type Catalog, listBackups, listTimelines } from '@radondb/backup/backups';
 import { removeBackup } from '@radondb/backup/job';
 import type { Store } from '@radondb/backup/store';
-import { NotFoundError } from '@radondb/box';
 import { printable } from '@radondb/mysql/sql';
+import { NotFoundError } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { type ClusterFilter, clustersIn, describePlace } from './clusters.ts';

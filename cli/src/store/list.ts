@@ -2,9 +2,9 @@
 import { formatBytes, seriesOf } from '@radondb/api';
 import { describeTimelines, type TimelineDescription } from '@radondb/backup/restore';
 import type { Store } from '@radondb/backup/store';
-import { NotFoundError } from '@radondb/box';
 import { printable } from '@radondb/mysql/sql';
 import { codeOf, messageOf } from '@radondb/runtime';
+import { NotFoundError } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { renderTable } from '../output/table.ts';

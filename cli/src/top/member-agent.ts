@@ -5,7 +5,7 @@ import {
   type MemberTarget,
 } from '@radondb/agent-client';
 import type { MysqlCluster } from '@radondb/api';
-import { NotFoundError } from '@radondb/box';
+import { NotFoundError } from '@radondb/runtime/command';
 import { NotDoneError } from '../exit-codes.ts';
 import { agentOf, withAgent } from '../kube/agent.ts';
 import type { KubeAccess } from '../kube/connect.ts';

@@ -1,7 +1,6 @@
 /** Samples a server through the cluster's endpoint, or through the agent of a member. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MysqlCluster } from '@radondb/api';
-import type { Login } from '@radondb/box';
+import type { Login, MysqlCluster } from '@radondb/api';
 import { messageOf } from '@radondb/runtime';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';

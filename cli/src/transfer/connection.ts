@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { Login } from '@radondb/box';
+import type { Login } from '@radondb/api';
 import { ByteConnection } from '@radondb/mysql/client';
 import { NotDoneError } from '../exit-codes.ts';
 

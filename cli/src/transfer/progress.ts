@@ -30,8 +30,3 @@ export async function withProgress<T>(
     if (redraws) terminal.err(erase);
   }
 }
-
-/** `1 table`, `1,200 rows` */
-export function count(amount: number, noun: string): string {
-  return `${amount.toLocaleString('en-US')} ${noun}${amount === 1 ? '' : 's'}`;
-}

@@ -1,9 +1,9 @@
 /** The output of `radondb undo`. Pure. */
 import type { UndoResult, UndoSample, UndoTable } from '@radondb/api/agent-protocol';
 import { printable, quoteName } from '@radondb/mysql/sql';
+import { count } from '@radondb/runtime';
 import { quote } from '../context.ts';
 import { renderTable } from '../output/table.ts';
-import { count } from '../transfer/progress.ts';
 import { allArguments, selectionArguments, singleOf, type UndoFlags } from './request.ts';
 
 type Subject = Readonly<Record<'command' | 'place' | 'name', string>>;

@@ -2,8 +2,8 @@
 import { formatTimeUs } from '@radondb/api';
 import type { UndoOptions, UndoRequest } from '@radondb/api/agent-protocol';
 import { GTID_PATTERN } from '@radondb/api/v1';
+import { parseName } from '@radondb/transfer/names';
 import { quote } from '../context.ts';
-import { parseName } from '../dump/selection.ts';
 import { UsageError } from '../exit-codes.ts';
 
 export interface UndoFlags extends Omit<UndoOptions, 'autoColumns'> {

@@ -1,5 +1,6 @@
 import { isMigrating } from '@radondb/api/status';
-import { type BoxLayout, type ClusterView, clusterLayout, commandName } from '@radondb/box';
+import { type BoxLayout, type ClusterView, clusterLayout } from '@radondb/box';
+import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument, quote } from '../context.ts';
 
 /** What a person does next: lines to paste. */

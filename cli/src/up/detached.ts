@@ -4,13 +4,12 @@ import { fileURLToPath } from 'node:url';
 import {
   type BoxLayout,
   type ClusterView,
-  commandName,
   findHolder,
-  HeldError,
   heldMessage,
   openDataFolder,
   reasonsNotReady,
 } from '@radondb/box';
+import { commandName, HeldError } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
 import { createFailureMemory } from './failure-memory.ts';

@@ -1,5 +1,6 @@
 import type { Manifest, MysqlCluster } from '@radondb/api';
-import { type Box, type BoxLayout, commandName, reasonsNotReady, startBox } from '@radondb/box';
+import { type Box, type BoxLayout, reasonsNotReady, startBox } from '@radondb/box';
+import { commandName } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
 import { archiveWarnings } from './archive-warnings.ts';

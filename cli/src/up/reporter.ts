@@ -1,4 +1,5 @@
-import { type BoxLayout, type ClusterView, isTrue, localName } from '@radondb/box';
+import { isTrue, localName } from '@radondb/api';
+import type { BoxLayout, ClusterView } from '@radondb/box';
 import type { Context } from '../context.ts';
 import { clusterLines } from '../output/cluster-table.ts';
 import { createScreen } from '../output/screen.ts';

@@ -1,7 +1,7 @@
+import { matchesSelector } from '@radondb/api';
 import type { JsonObject, KubeObject } from '../object.ts';
 import { celErrorText } from '../schema/cel-environment.ts';
 import { forbidden, resourceName, StatusError } from '../status-error.ts';
-import { matchesSelector } from '../store/selectors.ts';
 import type { Store } from '../store/store.ts';
 import { conditionsHold, type MatchCondition, policyEnvironment, policyVariables } from './cel.ts';
 import { type AdmissionRequest, type Rule, ruleMatches } from './request.ts';

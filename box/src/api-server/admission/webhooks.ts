@@ -1,9 +1,9 @@
+import { matchesSelector } from '@radondb/api';
 import { messageOf } from '@radondb/runtime';
 import { deepEqual, isObject, type JsonObject, type KubeObject } from '../object.ts';
 import { applyJsonPatch } from '../patch/json-patch.ts';
 import { celErrorText } from '../schema/cel-environment.ts';
 import { badRequest, internalError, type Status, StatusError } from '../status-error.ts';
-import { matchesSelector } from '../store/selectors.ts';
 import type { Store } from '../store/store.ts';
 import { conditionsHold, type MatchCondition, policyVariables } from './cel.ts';
 import { type AdmissionRequest, type Rule, ruleMatches } from './request.ts';

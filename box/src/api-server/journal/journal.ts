@@ -1,7 +1,7 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DataRefusedError } from '@radondb/runtime/command';
 import { nullIfMissing, syncFolder } from '@radondb/runtime/files';
-import { DataRefusedError } from '../../errors.ts';
 import { writeFileAtomic } from '../../files/write-file-atomic.ts';
 import { decodeRecord, encodeRecord, type JournalRecord } from './record.ts';
 

@@ -3,11 +3,6 @@ import { badRequest } from '../status-error.ts';
 
 export type Matcher = (object: KubeObject) => boolean;
 
-interface LabelSelector {
-  readonly matchLabels?: Record<string, string>;
-  readonly matchExpressions?: readonly { key: string; operator: string; values?: string[] }[];
-}
-
 type Labels = Readonly<Record<string, string>>;
 
 const REQUIREMENT =
@@ -45,23 +40,6 @@ function labelRequirement(text: string): (labels: Labels) => boolean {
   if (op === '>') return (labels) => Number(labels[key]) > Number(values[0]);
   if (op === '<') return (labels) => Number(labels[key]) < Number(values[0]);
   return isIn;
-}
-
-/** Evaluates a metav1.LabelSelector. An empty selector matches everything. */
-export function matchesSelector(selector: LabelSelector | undefined, labels: Labels = {}): boolean {
-  const equal = Object.entries(selector?.matchLabels ?? {}).every(
-    ([key, value]) => labels[key] === value,
-  );
-  return (
-    equal &&
-    (selector?.matchExpressions ?? []).every(({ key, operator, values = [] }) => {
-      const has = Object.hasOwn(labels, key);
-      if (operator === 'Exists') return has;
-      if (operator === 'DoesNotExist') return !has;
-      const isIn = has && values.includes(labels[key] as string);
-      return operator === 'In' ? isIn : !isIn;
-    })
-  );
 }
 
 /**

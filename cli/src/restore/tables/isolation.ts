@@ -5,10 +5,10 @@ import {
   clusterLabels,
   MEMBER_PORTS,
   type MysqlCluster,
+  matchesSelector,
   ROLE_LABEL,
 } from '@radondb/api';
 import { type LabelSelector, storeLabels } from '@radondb/api/v1';
-import { matchesSelector } from '@radondb/box';
 import type { KubeObject } from '@radondb/kube';
 import { NotDoneError } from '../../exit-codes.ts';
 

@@ -1,12 +1,40 @@
 /** `restore --table` and `--database`: restores a scratch cluster, copies from it, and deletes it. */
-import { describeRestoreTo, type MysqlCluster, targetOrDefault } from '@radondb/api';
+import {
+  describeRestoreTo,
+  type Login,
+  localName,
+  type MysqlCluster,
+  targetOrDefault,
+} from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
-import { type Login, localName } from '@radondb/box';
 import { isForbidden, type KubeObject, unless } from '@radondb/kube';
 import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
 import { anySignal, messageOf } from '@radondb/runtime';
+import type { Wanted } from '@radondb/transfer/names';
+import type { Scope } from '@radondb/transfer/session';
+import { openFullView, READING, WRITING } from '@radondb/transfer/session';
+import {
+  describeChildren,
+  describeKept,
+  describeReplacements,
+  inLowerCase,
+  readCatalog,
+  readForeignKeys,
+  readTriggers,
+  removeStaging,
+  requireFree,
+  requireRoom,
+  requireWritable,
+  resetSession,
+  type TableSizes,
+  Transfer,
+  takeTurn,
+  textOf,
+  watchSpace,
+  withDefiners,
+} from '@radondb/transfer/tables';
 import { confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, ExitError, NotDoneError } from '../../exit-codes.ts';
@@ -15,8 +43,6 @@ import { asCluster, getCluster } from '../../kube/clusters.ts';
 import type { KubeOptions } from '../../kube/kube-options.ts';
 import { listAll } from '../../kube/list-all.ts';
 import { connectToPrimary } from '../../transfer/connection.ts';
-import { openFullView, READING, WRITING } from '../../transfer/full-view.ts';
-import type { Scope } from '../../transfer/grants.ts';
 import { withProgress } from '../../transfer/progress.ts';
 import { onStopSignals } from '../../up/stop-signals.ts';
 import { withEndpoint } from '../../with-endpoint.ts';
@@ -25,13 +51,8 @@ import type { Call } from '../follow.ts';
 import { createCluster, planCopy, untilRestored } from '../into.ts';
 import type { RestoreOptions } from '../run.ts';
 import { findSource, planIfReachable, planOf } from '../source.ts';
-import { definerOpener, withDefiners } from './definers.ts';
-import { readForeignKeys } from './foreign-keys.ts';
+import { definerOpener } from './definers.ts';
 import { isolate } from './isolation.ts';
-import { describeKept } from './keep.ts';
-import { readCatalog, requireWritable, resetSession, takeTurn } from './live.ts';
-import { requireFree } from './plan.ts';
-import { requireRoom, type TableSizes, watchSpace } from './room.ts';
 import {
   connectToScratch,
   deleteScratch,
@@ -40,11 +61,6 @@ import {
   scratchName,
   scratchSpec,
 } from './scratch.ts';
-import { describeChildren, describeReplacements } from './surprises.ts';
-import { removeStaging } from './swap.ts';
-import { Transfer } from './transfer.ts';
-import { readTriggers, textOf } from './triggers.ts';
-import { inLowerCase, type Wanted } from './wanted.ts';
 
 type Work = (session: ByteConnection, login: Login, isInternal: boolean) => Promise<void>;
 type Options = RestoreOptions &
@@ -235,7 +251,7 @@ export class TableRestore {
         this.#retry = null;
         throw new NotDoneError('Another restore of tables has replaced the scratch cluster');
       }
-      await this.#connected(metadata.name, async (scratch) => {
+      await this.#connected(metadata.name, async (scratch, scratchLogin) => {
         await resetSession(scratch);
         const changes = await describeReplacements(
           scratch,
@@ -245,7 +261,16 @@ export class TableRestore {
         );
         for (const change of changes) this.#warn(change);
         if (changes.length > 0) await this.#confirm('Replace the tables anyway?');
-        const transfer = new Transfer(scratch, live, { ...options, openDefiner, isRestricted });
+        const open = {
+          scratch: () => connectToPrimary(scratchLogin),
+          live: () => connectToPrimary(login),
+        };
+        const transfer = new Transfer(scratch, live, {
+          ...options,
+          open,
+          openDefiner,
+          isRestricted,
+        });
         this.#transfer = transfer;
         await withProgress(
           terminal,

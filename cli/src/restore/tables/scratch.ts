@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import type { Login } from '@radondb/api';
 import { claimName, type MysqlCluster } from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
-import type { Login } from '@radondb/box';
 import { isConflict, isNotFound, type KubeObject } from '@radondb/kube';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import type { ByteConnection } from '@radondb/mysql/client';

@@ -1,0 +1,1 @@
+export { Dumper } from './dumper.ts';

@@ -1,0 +1,3 @@
+export { Definers } from './definers.ts';
+export { describeFailure, describeProgress } from './explain.ts';
+export { Importer, type Source } from './importer.ts';

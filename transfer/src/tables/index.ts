@@ -1,0 +1,11 @@
+export { type OpenDefiner, withDefiners } from './definers.ts';
+export { readForeignKeys } from './foreign-keys.ts';
+export { describeKept } from './keep.ts';
+export { readCatalog, requireWritable, resetSession, takeTurn } from './live.ts';
+export { requireFree } from './plan.ts';
+export { requireRoom, type TableSizes, watchSpace } from './room.ts';
+export { describeChildren, describeReplacements } from './surprises.ts';
+export { removeStaging } from './swap.ts';
+export { Transfer } from './transfer.ts';
+export { readTriggers, textOf } from './triggers.ts';
+export { inLowerCase } from './wanted.ts';
