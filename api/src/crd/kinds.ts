@@ -13,7 +13,13 @@ export const MYSQL_CLUSTER: KindDescription = {
   shortName: 'myc',
   schema: { ...mysqlClusterSchema },
   scale: true,
-  controller: { ownsObjects: true },
+  controller: {
+    ownsObjects: true,
+    // It deletes expired scratch clusters, and hands both rights to the Job of a table restore.
+    rules: [
+      { apiGroups: ['radondb.com'], resources: ['mysqlclusters'], verbs: ['patch', 'delete'] },
+    ],
+  },
   columns: [
     {
       name: 'Ready',

@@ -22,6 +22,15 @@ export const BACKUP_OF_LABEL = 'radondb.com/backup-of';
 /** On a Backup with `reclaimPolicy: Delete`. */
 export const BACKUP_FINALIZER = 'radondb.com/delete-backup';
 
+/** They differ from the members' labels, so no Service or disruption budget selects a Job. */
+export function backupPodLabels(cluster: string): Record<string, string> {
+  return {
+    'app.kubernetes.io/name': 'mysql-backup',
+    'app.kubernetes.io/managed-by': 'radondb-mysql',
+    [BACKUP_OF_LABEL]: cluster,
+  };
+}
+
 /** It has no namespace field, so its author cannot reach the data of another namespace. */
 export const localClusterRefSchema = Type.Object(
   { name: clusterRefSchema.properties.name },

@@ -9,9 +9,10 @@ import {
   recordOf,
 } from '@radondb/api';
 import { credentialsSecretOf, storePathOf } from '@radondb/api/v1';
+import { scratchName } from '@radondb/kube/clusters';
 import { withoutBackup } from '../restore/copy-spec.ts';
 import { retarget } from '../restore/tables/isolation.ts';
-import { scratchName, scratchSpec } from '../restore/tables/scratch.ts';
+import { scratchSpec } from '../restore/tables/scratch.ts';
 
 type Spec = MysqlCluster['spec'];
 type Pod = NonNullable<Spec['pod']>;

@@ -8,8 +8,9 @@ const CLUSTER_ID = '5d0a4c5e-0d8f-4c7e-9a57-0f6f6b9f2c11';
 export function aModel(
   spec: MysqlCluster['spec'] = {},
   changes: Partial<ClusterModel> = {},
+  named: Partial<MysqlCluster['metadata']> = {},
 ): ClusterModel {
-  const metadata = { name: 'demo', namespace: 'shop', uid: CLUSTER_ID };
+  const metadata = { name: 'demo', namespace: 'shop', uid: CLUSTER_ID, ...named };
   const cluster = applyDefaults({
     apiVersion: 'radondb.com/v1',
     kind: 'MysqlCluster',

@@ -1,11 +1,11 @@
 /** The temporary cluster that tables are copied from. */
-import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Login } from '@radondb/api';
 import { claimName, type MysqlCluster } from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
 import { isConflict, isNotFound, type KubeObject } from '@radondb/kube';
+import { scratchName } from '@radondb/kube/clusters';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { messageOf } from '@radondb/runtime';
@@ -15,20 +15,13 @@ import { conditionOf } from '../../kube/await-spec.ts';
 import type { KubeAccess } from '../../kube/connect.ts';
 import { connectToPrimary } from '../../transfer/connection.ts';
 
-const NAME_LENGTH = 40;
 const DELETION_MS = 5 * 60_000;
 const LOGIN_MS = 60_000;
 const LOOK_EVERY_MS = 250;
 /** MySQL 8.4 can report error 1524 for an account that does not exist yet. */
 const ACCESS_DENIED = /MySQL error (1045|1524):/;
 
-/** Always the same, so that a workload identity can trust its ServiceAccount. */
-export function scratchName(cluster: string, suffix = 'scratch'): string {
-  const name = `${cluster}-${suffix}`;
-  if (name.length <= NAME_LENGTH) return name;
-  const digest = createHash('sha256').update(cluster).digest('hex').slice(0, 6);
-  return `${cluster.slice(0, NAME_LENGTH - suffix.length - 8)}-${digest}-${suffix}`;
-}
+export { scratchName };
 
 /** It leaves no volume behind, and no event changes its data after the restore point. */
 export function scratchSpec(copy: MysqlCluster['spec']): MysqlCluster['spec'] {

@@ -1,8 +1,10 @@
 /**
  * The working volume of a Backup. It outlives a Job, so that the next one continues its transfer.
  */
+
 import { recordOf } from '@radondb/api';
 import { volumeSizeOf } from '@radondb/api/status';
+import { backupPodLabels } from '@radondb/api/v1';
 import {
   ApiError,
   isAlreadyExists,
@@ -13,7 +15,6 @@ import {
   unless,
 } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PERSISTENT_VOLUMES } from '@radondb/kube/resources';
-import { backupPodLabels } from '../cluster/resources/backup-network-policy.ts';
 import { snapshotSource } from '../cluster/resources/volume-claim.ts';
 import type { KindContext } from '../kind.ts';
 import { isSnapshot, type StoredBackup, taskOf } from '../stored-backups.ts';

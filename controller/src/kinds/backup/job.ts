@@ -16,9 +16,8 @@ import {
   JOB_VARIABLES,
   type JobRequest,
 } from '@radondb/api/backup';
-import { type BackupStoreSpec, storeLabels } from '@radondb/api/v1';
+import { type BackupStoreSpec, backupPodLabels, storeLabels } from '@radondb/api/v1';
 import type { ObjectToWrite } from '@radondb/kube';
-import { backupPodLabels } from '../cluster/resources/backup-network-policy.ts';
 import type { OperatorSettings } from '../cluster/resources/model-of.ts';
 import { OUTSIDE_MESH } from '../cluster/resources/platform-defaults.ts';
 import {

@@ -20,6 +20,7 @@ import {
   readersSetName,
   replicasServiceName,
   statefulSetName,
+  tableRestoreName,
   tlsSecretName,
 } from '@radondb/api';
 import type { Restore } from '@radondb/api/v1';
@@ -118,9 +119,9 @@ function objectsOf(read: ReadObject, cluster: KubeObject): ReadonlyMap<string, K
   const set = statefulSetName(name);
   const members = possibleMembers(name);
   const named: readonly (readonly [Resource, readonly string[]])[] = [
-    [resources.SERVICE_ACCOUNTS, [set, copyAccountName(name)]],
-    [resources.ROLES, [set]],
-    [resources.ROLE_BINDINGS, [set]],
+    [resources.SERVICE_ACCOUNTS, [set, copyAccountName(name), tableRestoreName(name)]],
+    [resources.ROLES, [set, tableRestoreName(name)]],
+    [resources.ROLE_BINDINGS, [set, tableRestoreName(name)]],
     [resources.POD_DISRUPTION_BUDGETS, [set, proxyPolicyName(name)]],
     [resources.NETWORK_POLICIES, [set, backupPolicyName(name), proxyPolicyName(name)]],
     [resources.STATEFUL_SETS, [set, readersSetName(name)]],

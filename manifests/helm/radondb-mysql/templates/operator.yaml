@@ -22,6 +22,7 @@ metadata:
     app.kubernetes.io/part-of: radondb-mysql
 ---
 # What the controller does in the namespaces of the clusters. It never writes a spec of our kinds.
+# patch and delete on mysqlclusters: it deletes expired scratch clusters, and hands both rights to the Job of a table restore.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -49,6 +50,9 @@ rules:
   - apiGroups: [radondb.com]
     resources: [mysqlclusters/finalizers]
     verbs: [update]
+  - apiGroups: [radondb.com]
+    resources: [mysqlclusters]
+    verbs: [patch, delete]
   - apiGroups: [radondb.com]
     resources: [backups]
     verbs: [create, delete]

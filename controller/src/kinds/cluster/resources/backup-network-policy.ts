@@ -1,17 +1,8 @@
 import { JOB_PROGRESS_PORT } from '@radondb/api/backup';
-import { BACKUP_OF_LABEL } from '@radondb/api/v1';
+import { backupPodLabels } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
-
-/** They differ from the members' labels, so no Service or disruption budget selects a Job. */
-export function backupPodLabels(cluster: string): Record<string, string> {
-  return {
-    'app.kubernetes.io/name': 'mysql-backup',
-    'app.kubernetes.io/managed-by': 'radondb-mysql',
-    [BACKUP_OF_LABEL]: cluster,
-  };
-}
 
 /** No cluster name contains a dot, so this cannot be the policy of another cluster. */
 export function backupPolicyName(cluster: string): string {

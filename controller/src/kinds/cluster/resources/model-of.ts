@@ -15,6 +15,7 @@ import {
 } from '@radondb/api';
 import { logSettingsOf, withSlowLog } from '@radondb/api/logs';
 import { withoutOperatorValues } from '@radondb/api/my-cnf';
+import { scratchOf } from '@radondb/kube/clusters';
 import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 
@@ -69,6 +70,7 @@ export function modelOf(options: {
   const { version, image, config, resources } = spec.mysql;
   const { readers, isHalted = false, ...decided } = kept;
   const isStopped = spec.replicas === 0 || isHalted;
+  const scratch = scratchOf(metadata);
   return {
     name: metadata.name,
     namespace: metadata.namespace ?? 'default',
@@ -120,6 +122,7 @@ export function modelOf(options: {
     ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites, extraNames: spec.tls?.extraNames }),
     ...(spec.monitoring?.exporter?.enabled === true && { exporter: spec.monitoring.exporter }),
+    ...(scratch !== null && scratch.drill === undefined && { restoresTablesOf: scratch.origin }),
     pod: spec.pod,
     restart: metadata.annotations?.[RESTART_ANNOTATION] ?? '',
     operator: { agentImage: operator.agentImage, namespace: operator.namespace },

@@ -118,6 +118,8 @@ export interface ClusterModel {
   readonly backup?: ClusterBackupSpec;
   /** The volume store that a new cluster restores from. The cutover's restart unmounts it. */
   readonly sourceClaim?: string;
+  /** For the scratch cluster of a table restore: the cluster that gets the tables. */
+  readonly restoresTablesOf?: string;
   /** See `ClusterConfig`. */
   readonly fromSnapshot?: readonly string[];
   /** Absent: the pods have no sidecar. */

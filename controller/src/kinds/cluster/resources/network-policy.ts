@@ -6,9 +6,8 @@ import {
   versionedDefaults,
 } from '@radondb/api';
 import { BINLOG_PORT, RELAY_PORT } from '@radondb/api/agent-protocol';
-import { EXPORTER_PORT } from '@radondb/api/v1';
+import { backupPodLabels, EXPORTER_PORT } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
-import { backupPodLabels } from './backup-network-policy.ts';
 import { memberSelector, objectOf, proxySelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { proxyPolicyName } from './proxy.ts';
@@ -42,10 +41,14 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
   const proxies = model.routing.proxy?.enabled
     ? [{ podSelector: { matchLabels: proxySelector(model) } }]
     : [];
+  const tables = model.restoresTablesOf
+    ? [{ podSelector: { matchLabels: backupPodLabels(model.restoresTablesOf) } }]
+    : [];
   const internal = [
     { from: [members], ports: [...portsOf('raft'), tcp(RELAY_PORT)] },
     { from: [members, controllerPeer(model), ...jobs], ports: portsOf('api') },
     ...rule(proxies, [...portsOf('mysql', 'api'), tcp(RELAY_PORT)]),
+    ...rule(tables, portsOf('mysql')),
     // The other site's address is not known in advance. The port requires a client certificate.
     ...rule(spec?.sites, sites ? [tcp(LINK_PORT)] : []),
   ];

@@ -19,6 +19,7 @@ import { role } from './role.ts';
 import { roleBinding } from './role-binding.ts';
 import { copyServiceAccount, serviceAccount } from './service-account.ts';
 import { readersSet, statefulSet } from './stateful-set.ts';
+import { tableRestoreAccess } from './table-restore.ts';
 
 /** The StatefulSets come last: their pods need the others. */
 export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
@@ -27,6 +28,7 @@ export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
     ...copyServiceAccount(model),
     role(model),
     roleBinding(model),
+    ...tableRestoreAccess(model),
     configMap(model),
     membersService(model),
     primaryService(model),
