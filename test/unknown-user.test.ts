@@ -4,9 +4,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { it } from 'node:test';
 import { tryLogin } from '../agent/src/logins/try-login.ts';
-import { connectToScratch } from '../cli/src/restore/tables/scratch.ts';
+import { connectToPrimary } from '../cli/src/transfer/connection.ts';
 import { checkSource } from '../migration/src/check/check-source.ts';
 import { initialErrorPacket } from '../proxy/src/protocol/error-packet.ts';
+import { isInterruption } from '../transfer/src/tables/live.ts';
 
 /** The server refuses the first connection with error 1524, and the others with error 1040. */
 async function aLogin(t) {
@@ -26,7 +27,7 @@ it('a member does not take an unknown user for a server that refuses everyone', 
 });
 
 it('the restore of a table tries again until the account has been created', async (t) => {
-  await assert.rejects(connectToScratch(await aLogin(t), t.signal), /error 1040/);
+  await assert.rejects(connectToPrimary(await aLogin(t)), isInterruption);
 });
 
 it('the check of a migration source advises to check the user', async (t) => {

@@ -144,6 +144,12 @@ export const NOT_EVICTED: Readonly<Record<string, string>> = {
   'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
 };
 
+/** Members already use mutual TLS, and a proxy that restarts would cut off raft and replication. */
+export const OUTSIDE_MESH = {
+  labels: { 'sidecar.istio.io/inject': 'false', 'istio.io/dataplane-mode': 'none' },
+  annotations: { 'linkerd.io/inject': 'disabled' },
+} as const;
+
 /** Name of the Secret with the cluster's CA. No pod mounts it. */
 export function authoritySecretName(name: string): string {
   return `${name}-ca`;

@@ -4,8 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
-import { OUTSIDE_MESH } from '../../controller/src/kinds/cluster/resources/platform-defaults.ts';
+import { DEFAULT_MYSQL_IMAGES, OUTSIDE_MESH } from '@radondb/api';
 import {
   CLUSTER_CHART,
   objectsOf,

@@ -292,7 +292,7 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
           return sql;
         };
         const run = restore(TABLE, { hasConsumers, spy });
-        if (cut) await assert.rejects(run, { errno: null, atRisk: [] });
+        if (cut) await assert.rejects(run, { errno: null });
         else assert.match(await run, /`child` is not restored.*CASCADE.*`leaf` is not restored/s);
         assert.deepEqual(await child(), expected);
       }
@@ -319,7 +319,7 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
         return sql;
       };
       await assert.rejects(restore(TABLE, { hasConsumers, spy, dropsReplaced: true }), {
-        atRisk: ['later'],
+        errno: null,
       });
       await live(`INSERT INTO ${child} VALUES (1)`, trigger('later', 'DO 1'));
       await restore(TABLE, { hasConsumers });
@@ -327,7 +327,7 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
       // A table that only refers to itself is dropped after the triggers are back.
       await live(`DROP TABLE ${child}`, 'ALTER TABLE shop.t ADD FOREIGN KEY (v) REFERENCES t (id)');
       await assert.rejects(restore(TABLE, { hasConsumers, spy, dropsReplaced: true }), {
-        atRisk: [],
+        errno: null,
       });
     });
   }

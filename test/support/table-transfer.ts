@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { definerAccount } from '@radondb/mysql/accounts';
 import type { MysqlInstallation } from '@radondb/tools';
 import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
+import { removeStaging } from '../../transfer/src/tables/leftovers.ts';
 import { takeTurn } from '../../transfer/src/tables/live.ts';
-import { removeStaging } from '../../transfer/src/tables/swap.ts';
+import { type Outcome, Placement } from '../../transfer/src/tables/placement.ts';
 import { Transfer } from '../../transfer/src/tables/transfer.ts';
 import { wantedOf } from '../../transfer/src/tables/wanted.ts';
 import { NEVER, type SandboxMember } from './mysqld-sandbox.ts';
@@ -40,6 +41,10 @@ export async function openTransfer(
   const [scratch, live, replica] = [source.member, target.member, ...target.replicas].map((it) =>
     administrator(it, agent),
   );
+  const definer = ({ login, credentials }) => ({
+    ...login,
+    ...definerAccount(credentials.agent.password),
+  });
   const inTurn = async (work) => {
     const session = await connectToPrimary(target.login);
     try {
@@ -75,35 +80,30 @@ export async function openTransfer(
         return Object.assign(session, { run: (sql, ...rest) => run(spy(sql, session), ...rest) });
       };
       const reader = await connectToPrimary(source.login);
-      let transfer!: Transfer;
+      const openDefiner = () => connectToPrimary(definer(target)).then(spied);
+      let outcome!: Outcome;
       try {
-        await inTurn((session) => {
-          transfer = new Transfer(reader, spied(session), {
-            ...{
-              wanted: wantedOf(wanted),
-              signal: NEVER,
-              requireRoom: () => {},
-              hasConsumers: false,
-            },
+        await inTurn(async (session) => {
+          const common = { signal: NEVER, openDefiner, ...options };
+          const staged = await new Transfer(reader, spied(session), {
+            ...{ wanted: wantedOf(wanted), requireRoom: () => {}, hasConsumers: false },
             open: {
               scratch: () => connectToPrimary(source.login),
               live: () => connectToPrimary(target.login).then(spied),
             },
-            openDefiner: () =>
-              connectToPrimary({ ...target.login, ...definerAccount(agent.password) }).then(spied),
-            ...options,
-          });
-          return transfer.run();
+            ...common,
+          }).run();
+          // Nothing is saved, as when a command of an earlier release is killed.
+          outcome = await new Placement(session, staged, { ...common, save: async () => {} }).run();
         });
-      } catch (error) {
-        throw Object.assign(error as Error, { atRisk: transfer.atRisk.map(({ name }) => name) });
       } finally {
         await reader.end();
         await inTurn(removeStaging);
       }
-      assert.deepEqual(transfer.failures, []);
-      return transfer.warnings.join('\n');
+      assert.deepEqual(outcome.failures, []);
+      return outcome.warnings.join('\n');
     },
+    definer,
     close: () => Promise.all([source.close(), target.close()]),
   };
 }

@@ -106,7 +106,7 @@ function linkPlace(env: NodeJS.ProcessEnv): Pick<PodEnvironment, 'link'> {
   return { link: { folder, ...(hostsFile !== undefined && { hostsFile }) } };
 }
 
-function podIdentity(env: NodeJS.ProcessEnv): PodIdentity | null {
+export function podIdentity(env: NodeJS.ProcessEnv): PodIdentity | null {
   const host = env['KUBERNETES_SERVICE_HOST'];
   const namespace = env['RADONDB_NAMESPACE'];
   if (host === undefined || host === '' || namespace === undefined) return null;

@@ -95,6 +95,21 @@ describe('a Job on this machine', () => {
     await ends('Failed');
   });
 
+  it('starts another pod within its backoffLimit, also after the machine was stopped', async (t) => {
+    const { start, create, ends } = await aNode(t);
+    const file = join(temporaryFolder(t), 'runs');
+    writeFileSync(file, '');
+    const node = start();
+    const script = `echo run >> ${file}; case $(wc -l < ${file}) in 1) exit 1;; 2) exec sleep 1000;; esac`;
+    await create(script, { backoffLimit: 2 });
+    await eventually('the second run', () => readFileSync(file, 'utf8') === 'run\nrun\n');
+    await node.stop(GRACE);
+    const restarted = start();
+    await ends('Complete');
+    await restarted.stop(GRACE);
+    assert.equal(readFileSync(file, 'utf8'), 'run\nrun\nrun\n');
+  });
+
   it('fails and does not run again after the machine was stopped', async (t) => {
     const { start, list, create, ends, runs } = await aNode(t);
     const file = join(temporaryFolder(t), 'runs');

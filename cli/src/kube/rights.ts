@@ -71,8 +71,9 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   ],
   restore: [
     read(['get', 'create']),
-    // `--table` and `--database` delete their scratch cluster.
-    optional(read(['delete'])),
+    // `--table` and `--database` renew and delete their scratch cluster, and run in a Job.
+    optional(read(['patch', 'delete'])),
+    optional({ group: 'batch', resource: 'jobs', verbs: ['get', 'create', 'delete'] }),
     { ...CLUSTERS, resource: 'restores', verbs: ['get', 'list', 'create', 'patch'] },
     { ...CLUSTERS, resource: 'backups', verbs: ['get', 'list'] },
     core('persistentvolumeclaims', ['get']),

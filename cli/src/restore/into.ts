@@ -37,7 +37,11 @@ export async function restoreInto(
 /** @throws NotDoneError if the name or its first volume is in use */
 export async function createCluster(
   access: KubeAccess,
-  metadata: { readonly name: string; readonly labels?: Record<string, string> },
+  metadata: {
+    readonly name: string;
+    readonly labels?: Record<string, string>;
+    readonly annotations?: Record<string, string>;
+  },
   spec: MysqlCluster['spec'],
 ): Promise<KubeObject> {
   const { name } = metadata;

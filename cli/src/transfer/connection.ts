@@ -12,6 +12,7 @@ export async function connectToPrimary(login: Login): Promise<ByteConnection> {
   } catch (error) {
     throw new NotDoneError(
       `Cannot connect to the primary at ${login.host}:${login.port}: ${(error as Error).message}. Check that the cluster is running and has a primary.`,
+      { cause: error },
     );
   }
 }

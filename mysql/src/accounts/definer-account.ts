@@ -15,6 +15,9 @@ const PRIVILEGES =
 /** SYSTEM_USER is for root, which is the definer of many migrated objects. */
 const DEFINER_PRIVILEGES = 'SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER, SYSTEM_USER';
 
+/** The record of a table restore. It is the only table of our schema that the account can use. */
+export const RESTORE_RECORD = 'radondb.table_restore';
+
 export function definerAccount(agentPassword: string): { user: string; password: string } {
   return derivedAccount(agentPassword, USER);
 }
@@ -27,6 +30,7 @@ export function definerAccountStatements(agentPassword: string): readonly string
     `GRANT ${PRIVILEGES}, ${DEFINER_PRIVILEGES} ON *.* TO ${name}`,
     `REVOKE ${PRIVILEGES} ON mysql.* FROM ${name}`,
     `REVOKE ${PRIVILEGES} ON radondb.* FROM ${name}`,
+    `GRANT CREATE, SELECT, INSERT, DELETE ON ${RESTORE_RECORD} TO ${name}`,
     `GRANT SELECT (User, Host, ${Object.values(PRIVILEGE_COLUMNS).join()}) ON mysql.user TO ${name}`,
     ...['db', 'global_grants', 'role_edges'].map((it) => `GRANT SELECT ON mysql.${it} TO ${name}`),
   ];

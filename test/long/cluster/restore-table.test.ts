@@ -1,10 +1,11 @@
 /** `restore --table`, `--database` and `--into` on a local cluster with encrypted backups. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { promisify } from 'node:util';
 import { boxLayout, clusterNames } from '@radondb/box';
 import {
   MYSQL_CLUSTERS,
@@ -18,7 +19,9 @@ import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { withAccess } from '../../../cli/src/kube/with-access.ts';
 import { readLogin } from '../../../cli/src/login.ts';
 import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
+import { findControlPlane } from '../../support/kube/find.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { firstCommand, paste } from '../../support/printed-command.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { findArchived, startWithBackup } from '../../support/restore-demo.ts';
 
@@ -42,6 +45,7 @@ const SCHEMA = `
   INSERT INTO customers VALUES (1), (2); INSERT INTO log VALUES (1), (2), (3);
   INSERT INTO ${ORDERS} (customer, total, note) VALUES (1, 10, X'00FF27'), (2, 20, NULL);
   INSERT INTO items VALUES (1, 1), (2, 2)`;
+const COPY_OF_LOG = ['--table', 'shop.log', '--as', 'l'];
 const ROWS = 'id, customer, total, HEX(note), doubled, hidden';
 const STATE = `SELECT ${ROWS} FROM ${ORDERS}; SHOW CREATE TABLE ${ORDERS}; SHOW CREATE TABLE shop.items;
   SELECT COUNT(*) FROM shop.audit; SELECT * FROM shop.totals;
@@ -91,21 +95,30 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     demo.eventually(`the claim of ${name} to go`, async () =>
       (await names(PERSISTENT_VOLUME_CLAIMS)).every((it) => !it.includes(name)),
     );
+  /** Null unless exactly one runs in this data folder. */
+  const jobProcess = async () => {
+    const pattern = `^${demo.data}/.* table-restore$`;
+    const { stdout } = await promisify(execFile)('pgrep', ['-f', pattern]).catch((it) => it);
+    const pids = stdout.split('\n').filter(Boolean).map(Number);
+    return pids.length === 1 ? pids : null;
+  };
   const assertTidy = async () => {
     assert.deepEqual(await names(MYSQL_CLUSTERS), ['demo']);
     assert.equal(await sql("SHOW DATABASES LIKE 'radondb-%'"), '');
     await claimsGone('scratch');
     assert.deepEqual(await clusterNames(boxLayout(demo.data)), ['demo']);
   };
-  /** Sends the signal once the scratch cluster exists, and resolves to the exit code. */
-  const interrupted = async (signal, meanwhile = async () => {}) => {
-    const args = [demo.main, ...command('--table', 'shop.log', '--as', 'l', '--data', demo.data)];
+  /** Sends the signal once the Job exists, and resolves to the exit code. */
+  const interrupted = async (signal, meanwhile = async () => {}, what = COPY_OF_LOG) => {
+    const args = [demo.main, ...command(...what, '--data', demo.data)];
     const child = spawn(process.execPath, ['--conditions=@radondb/source', ...args]);
     const ended = once(child, 'exit');
     try {
-      await demo.eventually('the scratch cluster', async () =>
-        (await names(MYSQL_CLUSTERS)).includes('demo-scratch'),
-      );
+      let said = '';
+      child.stderr.on('data', (text) => {
+        said += text;
+      });
+      await demo.eventually('the Job', () => /The Job \S+ runs|Following it/.test(said));
       await meanwhile(child);
     } finally {
       child.kill(signal);
@@ -270,24 +283,43 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
   it('cleans up after Ctrl-C, and lets only one restore run at a time', async () => {
     const code = await interrupted('SIGINT', async (child) => {
       child.kill('SIGSTOP');
-      const second = await demo.run(...command('--table', 'shop.log', '--as', 'l'));
-      child.kill('SIGCONT');
-      assert.match(second.err, /Another restore of tables is running/);
+      const [pid] = await demo.eventually('the process of the Job', jobProcess);
+      process.kill(pid, 'SIGSTOP');
+      const second = await demo.run(...command('--table', 'shop.log', '--as', 'other'));
+      for (const it of [child.pid, pid]) process.kill(it, 'SIGCONT');
+      assert.match(second.err, /Another restore of tables is running: `shop`.`log`/);
     });
     assert.equal(code, 130);
+    assert.equal(await sql("SHOW TABLES FROM shop LIKE 'l'"), '');
+    await assertTidy();
+  });
+
+  it('finishes without its command and its first pod, and then only shows its result', async () => {
+    const overwrite = ['--table', 'shop.log', '--overwrite', '--drop-replaced'];
+    await sql('DELETE FROM shop.log');
+    await interrupted('SIGHUP', undefined, overwrite);
+    await interrupted('SIGKILL', undefined, overwrite);
+    const [pid] = await demo.eventually('the process of the Job', jobProcess);
+    process.kill(pid, 'SIGKILL');
+    await claimsGone('scratch');
+    await sql('INSERT INTO shop.log VALUES (4)');
+    assert.match(
+      await restore(0, ...overwrite),
+      /already ended.*Replaced|Replaced.*already ended/s,
+    );
+    assert.equal(await sql('SELECT COUNT(*) FROM shop.log'), '4');
     await assertTidy();
   });
 
   it('cleans up after a killed run, and names a table that did not exist yet', async () => {
-    await interrupted('SIGKILL');
-    // What a run leaves if it is killed just after its RENAME TABLE.
+    // What a command of 0.4.0 leaves if it is killed just after its RENAME TABLE.
     const old = '`radondb-restore-old`';
     await sql(`CREATE DATABASE \`radondb-restore-new\`; CREATE DATABASE ${old}; USE ${old};
       CREATE TABLE \`radondb-restore-origin\` (name VARCHAR(64) PRIMARY KEY) SELECT 'shop' AS name;
       RENAME TABLE shop.customers TO customers; CREATE TABLE shop.customers LIKE customers`);
     const said = await restore(4, '--table', 'shop.later', '--as', 'l');
     assert.match(said, /`shop`.`customers` is kept as/);
-    assert.match(said, /Deleted the scratch cluster demo-scratch that an earlier restore had left/);
+    assert.match(said, /It expires 24h after its last use/);
     assert.match(said, /`shop`.`later` did not exist at that point \(there were: audit, /);
     assert.match(await sql(`SHOW CREATE TABLE ${ORDERS}`), /REFERENCES `customers`/);
     // Another point needs another scratch cluster, and the end of the archive has moved.
@@ -309,6 +341,35 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     await assertTidy();
   });
 
+  it('prints commands that keep, release and delete the scratch cluster', async () => {
+    const follow = async (text) => {
+      const PATH = dirname((await findControlPlane()).kubectl.file);
+      const { code, err } = await paste(firstCommand(text), demo.folder, { PATH });
+      assert.equal(code, 0, err);
+    };
+    const said = await restore(4, '--table', 'shop.missing');
+    await follow(said.slice(said.indexOf('To keep it')));
+    const kept = await restore(0, '--table', 'shop.log', '--as', 'kept');
+    assert.match(kept, /demo-scratch is kept as requested/);
+    const other = await demo.run('restore', 'demo', '--table', 'shop.missing', '--to-end');
+    assert.match(other.err, /has been marked to be kept/);
+    await follow(other.err);
+    assert.match(await restore(4, '--table', 'shop.missing'), /Using the scratch.*It expires 24h/s);
+    await follow(said);
+    await assertTidy();
+  });
+
+  it('names the session of an earlier command that still has the lock', async () => {
+    const session = await connectToPrimary(
+      await readLogin(boxLayout(demo.data), 'demo', 'primary'),
+    );
+    using _open = { [Symbol.dispose]: () => session.close() };
+    await session.value("SELECT GET_LOCK('radondb restore', 0)");
+    await sql(/run (KILL \d+)/.exec(await restore(1, ...COPY_OF_LOG))[1]);
+    assert.equal(await sql("SELECT GET_LOCK('radondb restore', 10)"), '1');
+    await assertTidy();
+  });
+
   it('brings back a dropped database, replaces it, and copies it', async () => {
     await sql('DROP DATABASE shop');
     await restore(0, '--database', 'shop');
@@ -326,8 +387,9 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
 
   it('refuses a read-only cluster or database before it reads the backup', async () => {
     await sql('ALTER DATABASE shop READ ONLY = 1');
-    assert.match(await restore(1, '--database', 'shop', '--overwrite'), /`shop` is read-only/);
-    await sql('ALTER DATABASE shop READ ONLY = 0');
+    const refusal = await restore(1, '--database', 'shop', '--overwrite');
+    await sql(/`shop` is read-only. Run: (.*)/.exec(refusal)[1]);
+    await restore(0, '--database', 'shop', '--overwrite', '--dry-run');
     await patch({ readOnly: true });
     assert.match(await restore(1, '--database', 'shop', '--overwrite'), /has spec.readOnly/);
     await patch({ readOnly: false });

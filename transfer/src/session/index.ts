@@ -1,2 +1,2 @@
-export { openFullView, READING, WRITING } from './full-view.ts';
+export { type FullView, openFullView, READING, WRITING } from './full-view.ts';
 export type { Scope } from './grants.ts';

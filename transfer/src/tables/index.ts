@@ -1,11 +1,17 @@
 export { type OpenDefiner, withDefiners } from './definers.ts';
 export { readForeignKeys } from './foreign-keys.ts';
-export { describeKept } from './keep.ts';
-export { readCatalog, requireWritable, resetSession, takeTurn } from './live.ts';
+export {
+  isInterruption,
+  isTurnTaken,
+  readCatalog,
+  requireWritable,
+  resetSession,
+  takeTurn,
+} from './live.ts';
 export { requireFree } from './plan.ts';
-export { requireRoom, type TableSizes, watchSpace } from './room.ts';
-export { describeChildren, describeReplacements } from './surprises.ts';
-export { removeStaging } from './swap.ts';
-export { Transfer } from './transfer.ts';
-export { readTriggers, textOf } from './triggers.ts';
+export * from './ports.ts';
+export * from './record.ts';
+export { AbandonedError, runRestore } from './runner.ts';
+export { describeChildren } from './surprises.ts';
+export { readTriggers } from './triggers.ts';
 export { inLowerCase } from './wanted.ts';

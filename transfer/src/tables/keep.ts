@@ -4,8 +4,9 @@
  */
 import type { ByteConnection } from '@radondb/mysql/client';
 import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
+import type { Catalog } from '../import/catalog.ts';
 import { addStatement, type ForeignKey, nameOf, readForeignKeys } from './foreign-keys.ts';
-import { patiently, readCatalog } from './live.ts';
+import { patiently } from './live.ts';
 import { HOLDING, isTransient, keptName, type Staging } from './staging.ts';
 import { NAME_LENGTH } from './wanted.ts';
 
@@ -72,6 +73,7 @@ export async function keep(
   live: ByteConnection,
   { schema, staging }: Place,
   tables: readonly string[],
+  atMs: number,
 ): Promise<Kept[]> {
   if (tables.length === 0) return [];
   for (const held of tables.map((it) => staging.held(it))) {
@@ -80,13 +82,35 @@ export async function keep(
     );
     if (drops.length > 0) await patiently(live, `ALTER TABLE ${nameOf(held)} ${drops.join(', ')}`);
   }
-  const catalog = await readCatalog(live);
-  let atMs = Date.now();
   const placeOf = (table: string): Named => ({ schema, name: keptName(table, atMs) });
-  while (tables.some((it) => catalog.find({ ...placeOf(it), kind: 'TABLE' }))) atMs += 1_000;
   const moves = tables.map((it) => `${nameOf(staging.held(it))} TO ${nameOf(placeOf(it))}`);
   await patiently(live, `RENAME TABLE ${moves.join(', ')}`);
   return tables.map((name) => ({ original: { schema, name }, kept: placeOf(name) }));
+}
+
+/** A time for the names of kept tables that no earlier restore has used. */
+export function freeTime(catalog: Catalog, schema: string, tables: readonly string[]): number {
+  let atMs = Date.now();
+  while (tables.some((it) => catalog.find({ schema, name: keptName(it, atMs), kind: 'TABLE' })))
+    atMs += 1_000;
+  return atMs;
+}
+
+/**
+ * Completes the foreign keys that an interruption has left without their full names.
+ * @param saved those of other tables, as they were before the swap
+ */
+export async function renameBack(
+  live: ByteConnection,
+  saved: readonly ForeignKey[],
+): Promise<void> {
+  const keys = await readForeignKeys(live);
+  for (const key of saved) {
+    const own = keys.filter(({ child }) => nameOf(child) === nameOf(key.child));
+    const cut = own.find(({ name }) => name === key.name.slice(0, NAME_LENGTH - MOVING.length));
+    if (cut === undefined || own.some(({ name }) => name === key.name)) continue;
+    await replaceKey(live, cut.name, key);
+  }
 }
 
 export function describeKept(tables: readonly Kept[]): string[] {
@@ -98,22 +122,22 @@ export function describeKept(tables: readonly Kept[]): string[] {
 }
 
 async function repoint(live: ByteConnection, key: ForeignKey, parent: Named): Promise<void> {
-  const { child, columns } = key;
+  const isMoving = key.name.startsWith(MOVING);
+  const moving = isMoving ? key.name : (MOVING + key.name).slice(0, NAME_LENGTH);
+  if (!isMoving) await replaceKey(live, key.name, { ...key, name: moving });
+  const name = key.name.slice(isMoving ? MOVING.length : 0);
+  await replaceKey(live, moving, { ...key, parent, name });
+}
+
+async function replaceKey(live: ByteConnection, old: string, next: ForeignKey): Promise<void> {
+  const { child, columns } = next;
   const indexes = await live.rows(
     `SELECT INDEX_NAME FROM information_schema.STATISTICS WHERE ${isTable(child)} AND NON_UNIQUE AND SEQ_IN_INDEX = 1 AND COLUMN_NAME = ${textLiteral(columns[0]?.[0] ?? '')}`,
   );
   // MySQL builds an index that it has created for a foreign key again, unless it has been renamed.
   const pins = indexes.flat().map((it) => `RENAME INDEX ${quoteName(it)} TO ${quoteName(it)}`);
-  const replace = (old: string, next: ForeignKey): Promise<void> =>
-    alter(
-      live,
-      child,
-      addStatement(next, ['ALGORITHM=INPLACE', ...pins, `DROP FOREIGN KEY ${quoteName(old)}`]),
-    );
-  const isMoving = key.name.startsWith(MOVING);
-  const moving = isMoving ? key.name : (MOVING + key.name).slice(0, NAME_LENGTH);
-  if (!isMoving) await replace(key.name, { ...key, name: moving });
-  await replace(moving, { ...key, parent, name: key.name.slice(isMoving ? MOVING.length : 0) });
+  const others = ['ALGORITHM=INPLACE', ...pins, `DROP FOREIGN KEY ${quoteName(old)}`];
+  await alter(live, child, addStatement(next, others));
 }
 
 async function alter(live: ByteConnection, { schema }: Named, sql: string): Promise<void> {
@@ -129,4 +153,30 @@ async function constraintsOf(live: ByteConnection, table: Named, type: string): 
 
 function isTable({ schema, name }: Named): string {
   return `TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)}`;
+}
+
+/**
+ * The foreign keys of other tables have followed their parents that were replaced. Once those are
+ * dropped, a table that takes such a name adopts the keys, and takes them along when it moves back.
+ */
+export async function dropReplaced(
+  live: ByteConnection,
+  { schema, staging }: Place,
+  replaced: readonly string[],
+  parents: readonly string[],
+): Promise<void> {
+  if (replaced.length > 0)
+    await patiently(
+      live,
+      `DROP TABLE ${replaced.map((it) => nameOf(staging.held(it))).join(', ')}`,
+    );
+  const moves = parents.flatMap((name) => [
+    move({ schema, name }, staging.held(name)),
+    move(staging.held(name), { schema, name }),
+  ]);
+  if (moves.length > 0) await patiently(live, `RENAME TABLE ${moves.join(', ')}`);
+}
+
+export function move(from: Named, to: Named): string {
+  return `${nameOf(from)} TO ${nameOf(to)}`;
 }

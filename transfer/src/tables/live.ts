@@ -1,6 +1,6 @@
 /** The session on the primary of the running cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ByteConnection, SqlError } from '@radondb/mysql/client';
+import { type ByteConnection, listSchemas, SqlError } from '@radondb/mysql/client';
 import { printable, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { NotDoneError } from '@radondb/runtime/command';
 import type { Definition } from '../dump/definitions.ts';
@@ -22,6 +22,12 @@ const LOCK_ATTEMPTS = 15;
 const LOCK_PAUSE_MS = 2_000;
 /** Lock wait timeout and deadlock. */
 const LOCK_ERRORS = [1205, 1213];
+/** The member has become read-only, as during a switchover. */
+const READ_ONLY_ERRORS = [1290, 1836];
+const SILENCE_SECONDS = 30;
+
+/** Another restore holds the lock, or a transaction holds a table. It can succeed later. */
+export class BusyError extends NotDoneError {}
 
 /**
  * One restore at a time uses the scratch cluster and the staging schemas. The server releases the
@@ -30,13 +36,40 @@ const LOCK_ERRORS = [1205, 1213];
 export async function takeTurn(live: ByteConnection): Promise<void> {
   if ((await live.value(`SELECT GET_LOCK(${LOCK}, 5)`)) === '1') return await resetSession(live);
   const holder = await live.value(`SELECT IS_USED_LOCK(${LOCK})`);
-  throw new NotDoneError(
+  throw new BusyError(
     `Another restore of tables is running in session ${holder}. Wait for it, or run KILL ${holder} if its command has ended`,
   );
 }
 
+/** The last statement of a killed process can outlast the session that held its turn. */
+export async function takeSwapTurn(live: ByteConnection): Promise<void> {
+  await limitSilence(live);
+  if ((await live.value(`SELECT GET_LOCK('radondb swap', ${SILENCE_SECONDS + 5})`)) !== '1')
+    throw new BusyError('A statement of an interrupted restore is still running');
+}
+
+export async function isTurnTaken(live: ByteConnection): Promise<boolean> {
+  return (await live.value(`SELECT IS_FREE_LOCK(${LOCK})`)) === '0';
+}
+
+/** The server then ends the session and releases its locks if the client freezes or vanishes. */
+export async function limitSilence(live: ByteConnection): Promise<void> {
+  await live.run(`SET wait_timeout = ${SILENCE_SECONDS}`);
+}
+
 export async function resetSession(live: ByteConnection): Promise<void> {
   await live.run(SETTINGS);
+}
+
+/** Creates the schema if it is missing. A consumer's replicate_do_db filters DDL by the current one. */
+export async function enter(
+  live: ByteConnection,
+  schema: string,
+  collation: string,
+): Promise<void> {
+  if (!(await listSchemas(live)).has(schema))
+    await live.rows(`CREATE DATABASE ${quoteName(schema)} COLLATE ${collation}`);
+  await live.rows(`USE ${quoteName(schema)}`);
 }
 
 export async function prepareToLoad(live: ByteConnection): Promise<void> {
@@ -56,9 +89,15 @@ export async function requireWritable(live: ByteConnection, schema: string): Pro
   );
 }
 
-/** Whether MySQL has rejected a statement, which then had no effect. */
+/** Whether MySQL has rejected a statement for what it says. The statement had no effect. */
 export function isRejection(error: unknown): error is SqlError {
-  return error instanceof SqlError && error.errno !== null;
+  return error instanceof SqlError && !isInterruption(error);
+}
+
+/** Whether the server was lost or is no longer the primary, so that another attempt can succeed. */
+export function isInterruption(error: unknown): boolean {
+  if (!(error instanceof SqlError)) return error instanceof Error && isInterruption(error.cause);
+  return error.errno === null || READ_ONLY_ERRORS.includes(error.errno);
 }
 
 /** Runs a statement that needs metadata locks on tables that are in use. */
@@ -76,7 +115,7 @@ export async function retryLocked<T>(work: () => Promise<T>, signal?: AbortSigna
       await sleep(LOCK_PAUSE_MS);
     }
   }
-  throw new NotDoneError(
+  throw new BusyError(
     'Timed out waiting for a metadata lock: a long transaction uses the table, or one that is related to it by a foreign key',
   );
 }

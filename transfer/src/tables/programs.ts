@@ -16,6 +16,7 @@ interface Target {
   readonly wanted: Wanted;
   /** Of the database at the restore point. */
   readonly collation: string;
+  /** As it is now, so that a repeated attempt replaces what the first has created. */
   readonly before: Catalog;
 }
 

@@ -4,6 +4,8 @@ import type { Named } from '@radondb/mysql/sql';
 
 export const STAGING = 'radondb-restore-new';
 export const HOLDING = 'radondb-restore-old';
+/** Names the schema that the tables in HOLDING came from, for a run that has to clean up. */
+export const ORIGIN = 'radondb-restore-origin';
 /** A table, trigger or routine that only tests whether the server accepts something. */
 export const PROBE = 'radondb-restore-probe';
 

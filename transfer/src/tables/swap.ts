@@ -2,18 +2,15 @@
  * Moves the staged tables into place with one RENAME TABLE. The steps around it run under LOCK
  * TABLES, so that no client finds a table without its triggers or foreign keys.
  */
-import { type ByteConnection, listSchemas } from '@radondb/mysql/client';
+import type { ByteConnection } from '@radondb/mysql/client';
 import { type Named, printable, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { NotDoneError } from '@radondb/runtime/command';
 import type { Definition } from '../dump/definitions.ts';
-import { addStatement, nameOf, readForeignKeys } from './foreign-keys.ts';
-import { detach, findUnkeepable, type Kept, keep, type Place } from './keep.ts';
+import { addStatement, type ForeignKey, nameOf, readForeignKeys } from './foreign-keys.ts';
+import { detach, dropReplaced, findUnkeepable, freeTime, move } from './keep.ts';
 import { createProgram, isRejection, patiently, readCatalog, tryProgram } from './live.ts';
-import { APART, HOLDING, isTransient, PROBE, STAGING, type Staging, within } from './staging.ts';
+import { APART, HOLDING, ORIGIN, PROBE, type Staging } from './staging.ts';
 import { type MergedTriggers, mergeTriggers, readTriggers } from './triggers.ts';
-
-/** Names the schema that the tables in HOLDING came from, for a run that has to clean up. */
-const ORIGIN = 'radondb-restore-origin';
 
 export interface Swap {
   readonly schema: string;
@@ -22,15 +19,28 @@ export interface Swap {
   readonly triggers: readonly Definition[];
   readonly overwrite: boolean;
   readonly dropsReplaced: boolean;
+}
+
+/** What completes or reverts an interrupted swap. It is stored before the first change. */
+export interface SavedSwap {
+  readonly replaced: readonly string[];
+  /** The triggers of the replaced tables. No backup may have them. */
+  readonly previous: readonly Definition[];
+  /** The triggers that the restored tables get. */
+  readonly triggers: readonly Definition[];
+  /** The foreign keys from other tables to the replaced ones. */
+  readonly foreignKeys: readonly ForeignKey[];
+  readonly keptAtMs: number;
+  readonly warnings: readonly string[];
+  /** If false, RENAME TABLE may or may not have run. */
+  readonly isRenamed: boolean;
+}
+
+export interface SwapControl {
   /** Stops it only until the tables are locked. */
   readonly signal: AbortSignal;
-  /** Called with true before the first change, and with false if all changes were taken back. */
-  readonly onChange: (hasChanged: boolean) => void;
-  /** Called with the triggers that no backup has before they are dropped, and with none afterwards. */
-  readonly onRisk: (triggers: readonly Definition[]) => void;
-  /** The swap adds to both lists. */
-  readonly warnings: string[];
-  readonly kept: Kept[];
+  /** Must not resolve before the value would survive a failover. */
+  save(swap: SavedSwap): Promise<void>;
 }
 
 /** @param current those of the tables to be replaced @throws NotDoneError if a later one does not fit */
@@ -82,10 +92,13 @@ export async function requireChildrenFit(
   }
 }
 
-/** Resolves to the names of the tables that were replaced. */
-export async function swapTables(live: ByteConnection, swap: Swap): Promise<readonly string[]> {
-  const { schema, staging, tables, overwrite, warnings } = swap;
-  if (tables.length === 0) return [];
+/** Resolves to warnings. `finishSwap` must follow. */
+export async function swapTables(
+  live: ByteConnection,
+  swap: Swap,
+  { signal, save }: SwapControl,
+): Promise<string[]> {
+  const { schema, staging, tables, overwrite } = swap;
   const catalog = await readCatalog(live);
   const exists = (table: Named): boolean => catalog.find({ ...table, kind: 'TABLE' }) !== undefined;
   const replaced = tables.filter((name) => overwrite && exists({ schema, name }));
@@ -93,14 +106,16 @@ export async function swapTables(live: ByteConnection, swap: Swap): Promise<read
   const moved = new Set([...staged, ...tables.map((name) => quoteName(schema, name))]);
   const isMoved = (it: Named): boolean => moved.has(nameOf(it));
   const keys = (await readForeignKeys(live)).filter((it) => [it.child, it.parent].some(isMoved));
+  const foreignKeys = keys.filter(({ child }) => !isMoved(child));
   const unkeepable = await findUnkeepable(
     live,
     replaced.map((name) => ({ schema, name })),
   );
   const kept = replaced.filter((name) => !swap.dropsReplaced && !unkeepable.has(name));
-  const dropped = replaced.filter((name) => !kept.includes(name));
-  const parents = dropped.filter((name) =>
-    keys.some(({ child, parent }) => nameOf(parent) === quoteName(schema, name) && !isMoved(child)),
+  const parents = replaced.filter(
+    (name) =>
+      !kept.includes(name) &&
+      foreignKeys.some(({ parent }) => nameOf(parent) === quoteName(schema, name)),
   );
   if (replaced.length > 0 && staging === APART) await createHolding(live, schema);
   const locked = new Set([
@@ -108,83 +123,45 @@ export async function swapTables(live: ByteConnection, swap: Swap): Promise<read
     ...replaced.map((name) => quoteName(schema, name)),
     ...keys.flatMap(({ child, parent }) => [child, parent].filter(exists).map(nameOf)),
   ]);
-  await patiently(live, `LOCK TABLES ${[...locked].join(' WRITE, ')} WRITE`, swap.signal);
+  if (locked.size > 0)
+    await patiently(live, `LOCK TABLES ${[...locked].join(' WRITE, ')} WRITE`, signal);
   try {
     for (const name of replaced) await keepCounter(live, { schema, name }, staging.staged(name));
-    const current = await readTriggers(live, schema, replaced);
-    const triggers = await fitTriggers(live, swap, current);
-    swap.onRisk(triggers.later);
-    await rename(live, swap, replaced, current);
+    const previous = await readTriggers(live, schema, replaced);
+    const { all: triggers, dropped, warnings: said } = await fitTriggers(live, swap, previous);
+    const returning = dropped
+      .filter(({ table = '' }) => replaced.includes(table))
+      .map(
+        (it) => `The trigger ${quoteName(it.name)} had been dropped since that point, and is back.`,
+      );
+    const keptAtMs = freeTime(catalog, schema, replaced);
+    const saved = {
+      replaced,
+      previous,
+      triggers,
+      foreignKeys,
+      keptAtMs,
+      warnings: [...said, ...returning],
+    };
+    await save({ ...saved, isRenamed: false });
+    await rename(live, swap, replaced, previous);
+    await save({ ...saved, isRenamed: true });
     // The others wait: under LOCK TABLES, dropping a chain of related tables fails with error 1146.
     await dropReplaced(live, swap, parents, parents);
-    for (const trigger of triggers.all)
-      warnings.push(...(await createProgram(live, schema, trigger)));
-    swap.onRisk([]);
+    const warnings: string[] = [];
+    for (const trigger of triggers) warnings.push(...(await createProgram(live, schema, trigger)));
     await detach(live, swap, kept);
-    warnings.push(...triggers.warnings);
-    for (const { name } of triggers.dropped.filter(({ table = '' }) => replaced.includes(table)))
-      warnings.push(
-        `The trigger ${quoteName(name)} had been dropped since that point, and is back.`,
-      );
+    return warnings;
   } finally {
     await live.run('UNLOCK TABLES');
   }
-  const others = dropped.filter((name) => !parents.includes(name));
-  await dropReplaced(live, swap, others, []);
-  swap.kept.push(...(await keep(live, swap, kept)));
-  return replaced;
-}
-
-/** Drops what a restore has staged. After a swap that was cut off, it repairs the foreign keys and keeps the replaced tables. */
-export async function removeStaging(live: ByteConnection): Promise<Kept[]> {
-  const kept: Kept[] = [];
-  const schemas = await listSchemas(live);
-  const catalog = await readCatalog(live);
-  const finishSwap = async (place: Place): Promise<void> => {
-    const { schema, staging } = place;
-    const replaced = catalog
-      .objectsIn(schema)
-      .filter(({ kind, name }) => kind === 'TABLE' && catalog.find({ kind, ...staging.held(name) }))
-      .map(({ name }) => name);
-    const unkeepable = await findUnkeepable(
-      live,
-      replaced.map((it) => staging.held(it)),
-    );
-    const dropped = replaced.filter((it) => unkeepable.has(staging.held(it).name));
-    const others = replaced.filter((it) => !dropped.includes(it));
-    await detach(live, place, others);
-    const referenced = (await readForeignKeys(live))
-      .filter(({ child }) => child.schema !== HOLDING && !isTransient(child))
-      .map(({ parent }) => nameOf(parent));
-    const parents = dropped.filter((name) => referenced.includes(nameOf(staging.held(name))));
-    await dropReplaced(live, place, dropped, parents);
-    kept.push(...(await keep(live, place, others)));
-  };
-  if (catalog.find({ kind: 'TABLE', schema: HOLDING, name: ORIGIN }) !== undefined) {
-    const schema = await live.value(`SELECT name FROM ${quoteName(HOLDING, ORIGIN)}`);
-    await finishSwap({ schema, staging: APART });
-  }
-  for (const schema of [STAGING, HOLDING])
-    if (schemas.delete(schema)) await patiently(live, `DROP DATABASE ${quoteName(schema)}`);
-  for (const schema of schemas.keys()) {
-    const left = catalog.objectsIn(schema).filter(isTransient);
-    if (left.length === 0) continue;
-    await live.rows(`USE ${quoteName(schema)}`);
-    await finishSwap({ schema, staging: within(schema) });
-    for (const object of left)
-      await patiently(live, `DROP ${object.kind} IF EXISTS ${nameOf(object)}`).catch((error) => {
-        // The application may not drop a routine of root. The next trial of a routine does.
-        if (object.kind === 'TABLE' || !isRejection(error)) throw error;
-      });
-  }
-  return kept;
 }
 
 async function createHolding(live: ByteConnection, schema: string): Promise<void> {
   const origin = quoteName(HOLDING, ORIGIN);
-  await live.rows(`CREATE DATABASE ${quoteName(HOLDING)} CHARACTER SET utf8mb4`);
-  await live.rows(`CREATE TABLE ${origin} (name VARCHAR(64) PRIMARY KEY)`);
-  await live.rows(`INSERT INTO ${origin} VALUES (${textLiteral(schema)})`);
+  await live.rows(`CREATE DATABASE IF NOT EXISTS ${quoteName(HOLDING)} CHARACTER SET utf8mb4`);
+  await live.rows(`CREATE TABLE IF NOT EXISTS ${origin} (name VARCHAR(64) PRIMARY KEY)`);
+  await live.rows(`INSERT IGNORE INTO ${origin} VALUES (${textLiteral(schema)})`);
 }
 
 /** Other tables and systems may still have the IDs that were assigned after the restore point. */
@@ -205,49 +182,22 @@ async function rename(
   replaced: readonly string[],
   triggers: readonly Definition[],
 ): Promise<void> {
-  const { schema, staging, tables, onChange } = swap;
+  const { schema, staging, tables } = swap;
   const moves = [
     ...replaced.map((name) => move({ schema, name }, staging.held(name))),
     ...tables.map((name) => move(staging.staged(name), { schema, name })),
   ];
   const dropped: Definition[] = [];
-  onChange(true);
   try {
-    for (const trigger of triggers) {
+    // From the last, so that creating the missing ones again gives the same order.
+    for (const trigger of triggers.toReversed()) {
       await live.rows(`DROP TRIGGER ${nameOf(trigger)}`);
-      dropped.push(trigger);
+      dropped.unshift(trigger);
     }
-    await live.rows(`RENAME TABLE ${moves.join(', ')}`);
+    if (moves.length > 0) await live.rows(`RENAME TABLE ${moves.join(', ')}`);
   } catch (error) {
     if (!isRejection(error)) throw error;
     for (const trigger of dropped) await createProgram(live, schema, trigger);
-    onChange(false);
     throw error;
   }
-}
-
-/**
- * The foreign keys of other tables have followed their parents that were replaced. Once those are
- * dropped, a table that takes such a name adopts the keys, and takes them along when it moves back.
- */
-async function dropReplaced(
-  live: ByteConnection,
-  { schema, staging }: Place,
-  replaced: readonly string[],
-  parents: readonly string[],
-): Promise<void> {
-  if (replaced.length > 0)
-    await patiently(
-      live,
-      `DROP TABLE ${replaced.map((it) => nameOf(staging.held(it))).join(', ')}`,
-    );
-  const moves = parents.flatMap((name) => [
-    move({ schema, name }, staging.held(name)),
-    move(staging.held(name), { schema, name }),
-  ]);
-  if (moves.length > 0) await patiently(live, `RENAME TABLE ${moves.join(', ')}`);
-}
-
-function move(from: Named, to: Named): string {
-  return `${nameOf(from)} TO ${nameOf(to)}`;
 }

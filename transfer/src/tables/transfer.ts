@@ -1,25 +1,20 @@
-/** Copies tables and stored programs from the scratch cluster into the running one. */
+/** Copies tables from the scratch cluster into staged tables of the running one. Nothing else changes. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ByteConnection, listSchemas, viewError } from '@radondb/mysql/client';
-import { type Named, printable, quoteName, textLiteral } from '@radondb/mysql/sql';
-import { count } from '@radondb/runtime';
+import { type ByteConnection, listSchemas } from '@radondb/mysql/client';
+import { printable, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { NotFoundError } from '@radondb/runtime/command';
-import type { Definition } from '../dump/definitions.ts';
 import { openSnapshot, type Snapshot } from '../dump/snapshot.ts';
 import { describe } from '../import/catalog.ts';
-import { Report } from '../import/report.ts';
-import { renameConstraints } from './constraint-names.ts';
 import { type OpenDefiner, withDefiners } from './definers.ts';
-import { addStatement, nameOf, orphanQuery, readForeignKeys } from './foreign-keys.ts';
-import type { Kept } from './keep.ts';
-import { isRejection, patiently, readDestination, tryProgram } from './live.ts';
+import { addStatement, nameOf, readForeignKeys } from './foreign-keys.ts';
+import { enter, isRejection, patiently, readDestination, tryProgram } from './live.ts';
+import type { Staged } from './placement.ts';
 import { type Plan, planTables, untouched } from './plan.ts';
-import { createPrograms } from './programs.ts';
 import type { TableSizes } from './room.ts';
 import { StagedTables } from './staged-tables.ts';
-import { APART, type Staging, within } from './staging.ts';
+import { APART, within } from './staging.ts';
 import { describeChildren, describeReplacements } from './surprises.ts';
-import { fitTriggers, requireChildrenFit, type Swap, swapTables } from './swap.ts';
+import { fitTriggers, requireChildrenFit, type Swap } from './swap.ts';
 import { readTriggers } from './triggers.ts';
 import type { Wanted } from './wanted.ts';
 
@@ -37,24 +32,13 @@ export interface TransferOptions {
   readonly openDefiner: OpenDefiner;
   /** Further sessions of the same accounts, for copying in parallel. */
   readonly open: Readonly<Record<'scratch' | 'live', () => Promise<ByteConnection>>>;
-  /** Stops it until the tables are moved into place. Later, it only skips the checks. */
   readonly signal: AbortSignal;
   /** @throws NotDoneError if tables of this size do not fit */
   readonly requireRoom: (sizes: TableSizes) => void;
 }
 
 export class Transfer {
-  /** What is in place. */
-  readonly report = new Report();
-  readonly warnings: string[] = [];
-  /** Why views or stored programs could not be created. */
-  readonly failures: string[] = [];
-  replaced: readonly string[] = [];
-  readonly kept: Kept[] = [];
-  /** Whether objects other than the staged ones may have changed. */
-  hasChanged = false;
-  /** Triggers that may be missing now, and that another attempt would not bring back. */
-  atRisk: readonly Definition[] = [];
+  readonly #warnings: string[] = [];
   progress = (): string => 'Reading the definitions';
   readonly #scratch: ByteConnection;
   readonly #live: ByteConnection;
@@ -66,58 +50,52 @@ export class Transfer {
     this.#options = options;
   }
 
-  async run(): Promise<void> {
-    const { wanted, signal, hasConsumers, isRestricted } = this.#options;
+  async run(): Promise<Staged> {
+    const { wanted, signal, hasConsumers, isRestricted, dropsReplaced } = this.#options;
     const { toSchema: schema } = wanted;
     const [scratch, live] = [this.#scratch, this.#live];
     const staging = hasConsumers || isRestricted ? within(schema) : APART;
     const snapshot = await this.#openSnapshot();
     const { collation = '' } = snapshot.schemas[0] ?? {};
-    const enter = async (session: ByteConnection, name: string): Promise<void> => {
-      if (!(await listSchemas(session)).has(name))
-        await session.rows(`CREATE DATABASE ${quoteName(name)} COLLATE ${collation}`);
-      // A consumer's replicate_do_db filters DDL by the current schema.
-      await session.rows(`USE ${quoteName(name)}`);
-    };
     const destination = await readDestination(live, schema);
     const plan = planTables(wanted, snapshot, await readForeignKeys(scratch), destination, staging);
-    const swap = this.#swapOf(plan, staging);
-    const { tables } = swap;
+    const { triggers, programs, provisional } = plan;
+    const tables = plan.tables.map(({ newName }) => newName);
+    const swap = { schema, staging, tables, triggers, dropsReplaced, overwrite: wanted.overwrite };
     const staged = new StagedTables(scratch, live, plan, signal);
     this.progress = () => staged.progress();
-    await enter(live, staging.schema);
+    await enter(live, staging.schema, collation);
     await staged.create();
     await this.#tryDefinitions(plan, swap);
     await staged.fill();
     await this.#noteSurprises();
-    this.progress = () => 'Moving the tables into place';
-    await this.#withDefiners(plan, async (session) => {
-      await requireChildrenFit(live, swap);
-      await this.#addForeignKeys(plan);
-      signal.throwIfAborted();
-      await enter(session, schema);
-      this.replaced = await swapTables(session, swap);
-      this.hasChanged = true;
-      this.#count(swap, staged.rows);
-      const target = { wanted, collation, before: destination.catalog };
-      await createPrograms(session, plan.programs, target, this);
-    });
-    plan.warnings.push(
-      ...(await renameConstraints(live, schema, plan.provisional, staged.rebuildable)),
-    );
+    await requireChildrenFit(live, swap);
+    const failures = await this.#addForeignKeys(plan);
     const others = untouched(wanted, plan, destination.catalog).map(describe);
-    this.warnings.push(
+    const [first] = tables;
+    if (hasConsumers && first !== undefined)
+      this.#warnings.push(
+        `Binlog consumers get the rows under temporary names, such as ${nameOf(staging.staged(first))}, and then RENAME TABLE. A consumer that does not apply DDL needs a new snapshot of the restored tables.`,
+      );
+    const warnings = [
+      ...this.#warnings,
       ...plan.warnings,
       ...others.map((it) => `The ${it} did not exist at that point, and is unchanged.`),
-    );
-    this.progress = () => 'Checking the foreign keys';
-    await this.#findOrphans((it) => it.schema === schema && tables.includes(it.name));
+    ];
+    return {
+      ...{ wanted, dropsReplaced, collation, tables, triggers, programs, provisional },
+      isApart: staging === APART,
+      rebuildable: [...staged.rebuildable],
+      rows: staged.rows,
+      warnings,
+      failures,
+    };
   }
 
   /** After the copy, during which the running cluster may have changed. */
   async #noteSurprises(): Promise<void> {
     const { wanted, dropsReplaced } = this.#options;
-    this.warnings.push(
+    this.#warnings.push(
       ...(await describeReplacements(this.#scratch, this.#live, wanted, dropsReplaced)),
       ...describeChildren(wanted, await readForeignKeys(this.#live)),
     );
@@ -136,7 +114,7 @@ export class Transfer {
       );
     };
     if ((await scratch.value('SELECT @@event_scheduler')) !== 'DISABLED')
-      this.warnings.push(
+      this.#warnings.push(
         'Scheduled events could run in the scratch cluster, and may have changed the restored rows. Upgrade the agent image of the operator.',
       );
     await scratch.run(
@@ -166,60 +144,17 @@ export class Transfer {
       names = await this.#scratch.rows(query);
     }
     for (const name of names.flat())
-      this.warnings.push(
+      this.#warnings.push(
         `It is not known whether the event ${quoteName(name)} was enabled. Set its status with ALTER EVENT.`,
       );
-  }
-
-  #swapOf({ tables, triggers, warnings }: Plan, staging: Staging): Swap {
-    const { wanted, signal, dropsReplaced } = this.#options;
-    return {
-      schema: wanted.toSchema,
-      overwrite: wanted.overwrite,
-      staging,
-      triggers,
-      signal,
-      warnings,
-      dropsReplaced,
-      kept: this.kept,
-      tables: tables.map(({ newName }) => newName),
-      onChange: (hasChanged) => {
-        this.hasChanged = hasChanged;
-      },
-      onRisk: (later) => {
-        this.atRisk = later;
-      },
-    };
-  }
-
-  #count({ schema, staging, tables, triggers }: Swap, rows: number): void {
-    for (const name of tables) this.report.created({ kind: 'TABLE', schema, name });
-    for (const { name } of triggers) this.report.created({ kind: 'TRIGGER', schema, name });
-    this.report.inserted({ kind: 'TABLE', schema, name: '' }, rows);
-    this.report.endTransaction(true);
-    const [first] = tables;
-    if (this.#options.hasConsumers && first !== undefined)
-      this.warnings.push(
-        `Binlog consumers get the rows under temporary names, such as ${nameOf(staging.staged(first))}, and then RENAME TABLE. A consumer that does not apply DDL needs a new snapshot of the restored tables.`,
-      );
-  }
-
-  /** `work` also gets the triggers of the tables that are to be replaced. */
-  async #withDefiners(
-    { tables, triggers, programs }: Plan,
-    work: (session: ByteConnection, current: readonly Definition[]) => Promise<void>,
-  ): Promise<void> {
-    const { wanted, openDefiner } = this.#options;
-    const names = tables.map(({ newName }) => newName);
-    const current = await readTriggers(this.#live, wanted.toSchema, names);
-    const all = [...triggers, ...programs, ...current];
-    await withDefiners(this.#live, openDefiner, all, (session) => work(session, current));
   }
 
   /** Finds out whether the server accepts them, before any row is copied. */
   async #tryDefinitions(plan: Plan, swap: Swap): Promise<void> {
     await requireChildrenFit(this.#live, swap);
-    await this.#withDefiners(plan, async (session, current) => {
+    const current = await readTriggers(this.#live, swap.schema, swap.tables);
+    const all = [...plan.triggers, ...plan.programs, ...current];
+    await withDefiners(this.#live, this.#options.openDefiner, all, async (session) => {
       await session.rows(`USE ${quoteName(swap.staging.schema)}`);
       const routines = plan.programs.filter(({ kind }) => kind !== 'VIEW' && kind !== 'EVENT');
       for (const it of [...plan.triggers, ...routines]) await tryProgram(session, swap.staging, it);
@@ -227,36 +162,16 @@ export class Transfer {
     });
   }
 
-  async #addForeignKeys({ foreignKeys }: Plan): Promise<void> {
+  /** Resolves to why some could not be created. */
+  async #addForeignKeys({ foreignKeys }: Plan): Promise<string[]> {
+    const failures: string[] = [];
     for (const key of foreignKeys)
       await patiently(this.#live, addStatement(key), this.#options.signal).catch((error) => {
         if (!isRejection(error)) throw error;
-        this.failures.push(
+        failures.push(
           `Cannot create the foreign key ${quoteName(key.name)} from ${quoteName(key.child.name)} to ${nameOf(key.parent)}: ${error.message}`,
         );
       });
-  }
-
-  /** The tables on the other side of a foreign key are not of the same point in time. */
-  async #findOrphans(isRestored: (table: Named) => boolean): Promise<void> {
-    const live = this.#live;
-    for (const key of await readForeignKeys(live)) {
-      const { name, child, parent } = key;
-      if (isRestored(child) === isRestored(parent)) continue;
-      const what = `The foreign key ${quoteName(name)} of ${nameOf(child)}`;
-      if (this.#options.signal.aborted) {
-        this.warnings.push(`${what} was not checked for rows without a parent.`);
-        continue;
-      }
-      if ((await viewError(live, parent)) !== null) {
-        this.warnings.push(`${what} refers to ${nameOf(parent)}, which does not exist.`);
-        continue;
-      }
-      const orphans = Number(await live.value(orphanQuery(key)));
-      if (orphans > 0)
-        this.warnings.push(
-          `${what} has ${count(orphans, 'row')} without a parent in ${nameOf(parent)}.`,
-        );
-    }
+    return failures;
   }
 }

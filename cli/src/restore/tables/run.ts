@@ -1,398 +1,279 @@
-/** `restore --table` and `--database`: restores a scratch cluster, copies from it, and deletes it. */
-import {
-  describeRestoreTo,
-  type Login,
-  localName,
-  type MysqlCluster,
-  targetOrDefault,
-} from '@radondb/api';
-import { SCRATCH_LABEL } from '@radondb/api/v1';
-import { isForbidden, type KubeObject, unless } from '@radondb/kube';
-import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
-import type { ByteConnection } from '@radondb/mysql/client';
+/** `restore --table` and `--database`: starts a restore or attaches to it, and follows it to its end. */
+import { createHash } from 'node:crypto';
+import { EXPIRES_AFTER, isKeptByUser, type MysqlCluster, NEVER_EXPIRES } from '@radondb/api';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
-import { anySignal, messageOf } from '@radondb/runtime';
-import type { Wanted } from '@radondb/transfer/names';
-import type { Scope } from '@radondb/transfer/session';
-import { openFullView, READING, WRITING } from '@radondb/transfer/session';
+import { messageOf, nameList } from '@radondb/runtime';
+import { NotFoundError } from '@radondb/runtime/command';
 import {
-  describeChildren,
-  describeKept,
-  describeReplacements,
-  inLowerCase,
-  readCatalog,
-  readForeignKeys,
-  readTriggers,
-  removeStaging,
-  requireFree,
-  requireRoom,
-  requireWritable,
-  resetSession,
-  type TableSizes,
-  Transfer,
-  takeTurn,
-  textOf,
-  watchSpace,
-  withDefiners,
+  AbandonedError,
+  type End,
+  type Line,
+  type Request,
+  type State,
 } from '@radondb/transfer/tables';
-import { confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
+import { mayI } from '../../doctor/check-rights.ts';
 import { EXIT, ExitError, NotDoneError } from '../../exit-codes.ts';
 import { getIfExists } from '../../kube/agent.ts';
 import { asCluster, getCluster } from '../../kube/clusters.ts';
-import type { KubeOptions } from '../../kube/kube-options.ts';
-import { listAll } from '../../kube/list-all.ts';
-import { connectToPrimary } from '../../transfer/connection.ts';
-import { withProgress } from '../../transfer/progress.ts';
 import { onStopSignals } from '../../up/stop-signals.ts';
-import { withEndpoint } from '../../with-endpoint.ts';
-import { describeCopy, describePlan } from '../describe.ts';
 import type { Call } from '../follow.ts';
-import { createCluster, planCopy, untilRestored } from '../into.ts';
-import type { RestoreOptions } from '../run.ts';
-import { findSource, planIfReachable, planOf } from '../source.ts';
-import { definerOpener } from './definers.ts';
-import { isolate } from './isolation.ts';
-import {
-  connectToScratch,
-  deleteScratch,
-  isReusable,
-  removeLeftover,
-  scratchName,
-  scratchSpec,
-} from './scratch.ts';
+import type { Command } from './command.ts';
+import { Follower } from './follower.ts';
+import { jobName } from './job.ts';
+import { confirmOverwrite, prepare, type TableOptions } from './prepare.ts';
+import { Routes } from './routes.ts';
+import { deleteScratch } from './scratch.ts';
+import { isJobActive, recordRestore, startJob } from './start.ts';
+import { Watcher } from './watcher.ts';
 
-type Work = (session: ByteConnection, login: Login, isInternal: boolean) => Promise<void>;
-type Options = RestoreOptions &
-  KubeOptions & { readonly wanted: Wanted; readonly dropReplaced?: boolean };
+/** The end of the archive moves, so a later command for it asks for other data. */
+const SAME_END_MS = 3_600_000;
+const ATTACH = 'To follow it or to see its result, run the same command again.';
 
 export async function restoreTables(
   context: Context,
-  call: Call,
+  { access, terminal, waitMs }: Call,
   name: string,
-  options: Omit<Options, 'wanted'> & { readonly wanted: readonly Wanted[] },
+  options: TableOptions,
 ): Promise<void> {
-  limitGarbage(!call.access.isBox);
+  limitGarbage(!access.isBox);
+  const cluster = await getCluster(access, name);
+  if (cluster.spec.readOnly === true)
+    throw new NotDoneError(
+      `${name} has spec.readOnly, which also stops a restore of tables. Set it to false, or restore into another cluster with --into`,
+    );
+  const routes = new Routes(context, options, access, name);
+  await using watcher = await Watcher.open(
+    routes,
+    name,
+    `${access.command} restart ${name}${access.place}`,
+  );
+  const clusters = { group: 'radondb.com', resource: 'mysqlclusters', verbs: [] };
+  const mayPatch = !watcher.isBlind && (await mayI(access, clusters, 'patch'));
+  const warned = new Set<string>();
+  const warn = (text: string): void => {
+    if (!warned.has(text))
+      terminal.err(`${terminal.paint('yellow', 'warning:')} ${printable(text)}\n`);
+    warned.add(text);
+  };
+  const command = {
+    name,
+    access,
+    terminal,
+    routes,
+    watcher,
+    mayPatch,
+    warn,
+    isConfirmed: options.yes === true,
+  };
+  if (options.dryRun === true) return void (await prepare(command, cluster, options));
+  const key = keyOf(options);
+  const earlier = await settleEarlier(command, cluster, key, options);
+  if (earlier.attachTo !== undefined) {
+    const request = earlier.attachTo;
+    return await see(command, async () => request, earlier.isAbandoned === true);
+  }
+  const prepared = await prepare(command, cluster, options);
+  await confirmOverwrite(prepared, options);
+  const asked = {
+    key,
+    previous: earlier.id,
+    dropsReplaced: options.dropReplaced === true,
+    timeoutMs: waitMs,
+  };
+  await see(command, (signal) => recordRestore(command, cluster, prepared, asked, signal), true);
+}
+
+function keyOf({
+  wanted,
+  to,
+  backup,
+  timeline,
+  asOf,
+  dropReplaced,
+  ignoreConflicts,
+}: TableOptions): string {
+  const sorted = wanted.map((it) => ({ ...it, tables: it.tables?.toSorted() }));
+  const parts = [sorted, to, backup, timeline, asOf, dropReplaced, ignoreConflicts];
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+}
+
+interface Earlier {
+  readonly id?: string;
+  readonly attachTo?: Request;
+  readonly isAbandoned?: boolean;
+}
+
+/** A restore must not run twice because its result was not seen: that would discard writes again. */
+async function settleEarlier(
+  command: Command,
+  cluster: MysqlCluster,
+  key: string,
+  { to }: TableOptions,
+): Promise<Earlier> {
+  const { watcher, terminal } = command;
+  const found = await watcher.read('request', 'state', 'staged', 'seen');
+  if (found.request === undefined || found.state === undefined) return {};
+  const [request, { value: state, ageMs }] = [found.request.value, found.state];
+  const { id } = request;
+  if (found.seen !== undefined) return { id };
+  const isOwn = request.clusterId === cluster.status?.clusterId;
+  const isSame = isOwn && request.key === key;
+  const isFixed = [to.time, to.beforeGtid, to.afterGtid].some((it) => it !== undefined);
+  const isCurrent = isSame && (isFixed || ageMs < SAME_END_MS);
+  if (state.end !== undefined && isCurrent && state.end.isStopped !== true) {
+    terminal.err(
+      'This restore has already ended, with the following result. To repeat it, run the command once more.\n',
+    );
+    return { attachTo: request };
+  }
+  if (state.end === undefined && (await isRunning(command, request, isOwn))) {
+    if (!isSame) throw new NotDoneError(describeRunning(request));
+    terminal.err('This restore is already running. Following it.\n');
+    return { attachTo: request };
+  }
+  if (state.end === undefined && isCurrent && (found.staged !== undefined || state.done > 0)) {
+    terminal.err('This restore was interrupted. Continuing it.\n');
+    return { attachTo: request, isAbandoned: true };
+  }
+  await concludeEarlier(command, request);
+  return { id };
+}
+
+/** @param isOwn false if the record has come with a copy or a restore of the whole cluster */
+async function isRunning(command: Command, request: Request, isOwn: boolean): Promise<boolean> {
+  if (await command.watcher.isBusy()) return true;
+  return isOwn && (await isJobActive(command, request));
+}
+
+async function hasScratch({ access }: Command, { scratch }: Request): Promise<boolean> {
+  return (await getIfExists(access, MYSQL_CLUSTERS, scratch.name))?.metadata.uid === scratch.uid;
+}
+
+/** It prints no command, because that would repeat the restore once it has ended and been seen. */
+function describeRunning({ wanted, point }: Request): string {
+  const names = wanted.flatMap(
+    ({ schema, tables }) => tables?.map((it) => quoteName(schema, it)) ?? quoteName(schema),
+  );
+  return printable(
+    `Another restore of tables is running: ${nameList(names)}, as of ${point}. Wait for it. To follow it or to stop it with Ctrl-C, repeat its own command`,
+  );
+}
+
+/** Finishes or reverts its swap, and shows what nobody has seen. */
+async function concludeEarlier(command: Command, request: Request): Promise<void> {
+  const follower = new Follower(command, request, AbortSignal.abort());
+  const say = (text: string): void => command.terminal.err(`Earlier restore: ${printable(text)}\n`);
+  const { end } = await follower.follow(({ text }) => say(text));
+  for (const line of end.failure?.message.split('\n') ?? []) say(line);
+  await command.watcher.write({ seen: true });
+}
+
+/** @param needsHost whether neither a Job nor another command works on the restore */
+async function see(
+  command: Command,
+  record: (signal: AbortSignal) => Promise<Request>,
+  needsHost: boolean,
+): Promise<void> {
+  const { terminal } = command;
   const stop = new AbortController();
-  const planned: PlannedRestore[] = [];
-  for (const wanted of options.wanted) {
-    const run = new TableRestore(context, call, name, { ...options, wanted }, stop.signal);
-    planned.push({ run, spec: await run.plan(), isLast: wanted === options.wanted.at(-1) });
-  }
-  if (options.dryRun === true) return;
-  for (const { run } of planned) await run.confirmOverwrite();
-  let ownUid: string | undefined;
-  for (const it of planned) {
-    await restoreDatabase(call, it, stop, ownUid);
-    ownUid = it.run.scratchUid;
-  }
-}
-
-/** The tables of one database. Those of the next use the same scratch cluster. */
-interface PlannedRestore {
-  readonly run: TableRestore;
-  readonly spec: ReturnType<typeof scratchSpec>;
-  readonly isLast: boolean;
-}
-
-async function restoreDatabase(
-  { terminal }: Call,
-  { run, spec, isLast }: PlannedRestore,
-  stop: AbortController,
-  ownUid: string | undefined,
-): Promise<void> {
-  let keepsScratch = false;
-  const restoreSignals = onStopSignals(
-    () => {
+  let isDetachable = !needsHost;
+  const leave = (): never => {
+    if (isDetachable) terminal.err(`\nThe restore continues in the cluster. ${ATTACH}\n`);
+    process.exit(EXIT.interrupted);
+  };
+  const release = onStopSignals(
+    (signal) => {
+      // A closed terminal is no request to stop.
+      if (signal !== 'SIGINT' && isDetachable && follower?.isLocal !== true) leave();
       terminal.err('\nStopping and cleaning up. Press Ctrl-C again to exit at once.\n');
       stop.abort();
     },
     () => process.exit(EXIT.interrupted),
   );
+  let follower: Follower | undefined;
   try {
-    await run.restoreScratch(spec, ownUid);
-    await run.transfer();
-    keepsScratch = !isLast && !stop.signal.aborted;
+    const request = await record(stop.signal);
+    follower = new Follower(command, request, stop.signal);
+    if (needsHost) isDetachable = await host(command, request, follower, stop.signal);
+    const state = await follower.follow((line) => print(command, line));
+    await conclude(command, request, state);
   } catch (error) {
-    terminal.err(`${run.describeDamage()}\n`);
+    if (error instanceof AbandonedError)
+      terminal.err(error.lines.map((it) => `${printable(it)}\n`).join(''));
     throw stop.signal.aborted ? new ExitError(EXIT.interrupted) : error;
   } finally {
-    await run.cleanUp(keepsScratch);
-    restoreSignals();
+    release();
   }
-  run.printResult();
 }
 
-export class TableRestore {
-  readonly #context: Context;
-  readonly #call: Call;
-  readonly #name: string;
-  readonly #options: Options;
-  readonly #signal: AbortSignal;
-  readonly #warned = new Set<string>();
-  #wanted: Wanted;
-  #point = '';
-  #timeline: string | undefined;
-  /** How to use the scratch cluster again. Null while it has no data, and once it has done its job. */
-  #retry: string | null = null;
-  #scratch: KubeObject | null = null;
-  #transfer: Transfer | null = null;
-
-  constructor(context: Context, call: Call, name: string, options: Options, signal: AbortSignal) {
-    this.#context = context;
-    this.#call = call;
-    this.#name = name;
-    this.#options = options;
-    this.#signal = signal;
-    this.#wanted = options.wanted;
-  }
-
-  get scratchUid(): string | undefined {
-    return this.#scratch?.metadata.uid;
-  }
-
-  /** Refuses what it can without changing anything, and resolves to the scratch cluster's spec. */
-  async plan(): Promise<ReturnType<typeof scratchSpec>> {
-    const { access, terminal } = this.#call;
-    const { dryRun = false, ignoreConflicts } = this.#options;
-    const cluster = await this.#writableCluster();
-    const warnings: string[] = [];
-    await this.#connected(this.#name, async (live, login) => {
-      await resetSession(live);
-      const foldsCase = (await live.value('SELECT @@lower_case_table_names')) !== '0';
-      if (foldsCase) this.#wanted = inLowerCase(this.#wanted);
-      const { toSchema, toTable, tables } = this.#wanted;
-      requireFree(this.#wanted, await readCatalog(live));
-      await requireWritable(live, toSchema);
-      const triggers = await readTriggers(live, toSchema, toTable === null ? tables : [toTable]);
-      await withDefiners(live, definerOpener(access, this.#name, login), triggers, async () => {});
-      warnings.push(...describeChildren(this.#wanted, await readForeignKeys(live)));
-    });
-    const source = await findSource(access, this.#name, this.#options);
-    const to = targetOrDefault(source.from, this.#options.to);
-    this.#point = describeRestoreTo(to);
-    if (to.end === 'archive' && this.#options.to.end === undefined)
-      warnings.push(
-        'No restore point is given, so the whole archive is replayed, including any statement that damaged the data. Pass --before-gtid or --to-time to stop earlier, or --to-end if this is intended.',
-      );
-    const name = scratchName(this.#name);
-    const plan = await (dryRun ? planOf : planIfReachable)(source, to, name);
-    this.#timeline = plan?.timeline ?? this.#options.timeline ?? cluster.status?.clusterId;
-    const restore = { from: source.from, to, ...(ignoreConflicts && { ignoreConflicts }) };
-    const copy = await planCopy(source, plan, { name, replicas: 1, restore, hasBackups: false });
-    const lines = [...(plan === null ? [] : describePlan(plan, to)), ...describeCopy(name, copy)];
-    terminal[dryRun ? 'out' : 'err'](`${lines.join('\n')}\n`);
-    const services = await listAll(access, SERVICES, { namespace: access.namespace }).catch(
-      unless(isForbidden),
+/** Resolves to whether a Job runs the restore. */
+async function host(
+  command: Command,
+  request: Request,
+  follower: Follower,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const obstacle = (await hasScratch(command, request))
+    ? await startJob(command, request, signal)
+    : '';
+  if (obstacle === null) {
+    command.terminal.err(
+      `The Job ${jobName(request)} runs the restore, and continues if this command is lost. ${ATTACH}\n`,
     );
-    const scratch = isolate(scratchSpec(copy.spec), cluster, name, services ?? undefined);
-    for (const warning of [...scratch.warnings, ...warnings]) this.#warn(warning);
-    return scratch.spec;
+    return true;
   }
-
-  async confirmOverwrite(): Promise<void> {
-    const { overwrite, toSchema, toTable, tables } = this.#wanted;
-    if (!overwrite) return;
-    const names = tables?.map((it) => quoteName(toSchema, toTable ?? it)).join(', ');
-    const fate = this.#options.dropReplaced
-      ? 'are lost'
-      : 'remain only in the replaced tables, which are kept';
-    await this.#confirm(
-      `Take ${names ?? `the database ${quoteName(toSchema)}`} back to ${this.#point}? Later writes ${fate}.`,
+  if (obstacle !== '' && !signal.aborted)
+    command.warn(
+      `The restore runs in this command, and every row passes through this machine. Keep it running. ${obstacle}`,
     );
-  }
+  follower.runHere();
+  return false;
+}
 
-  async restoreScratch(spec: ReturnType<typeof scratchSpec>, ownUid?: string): Promise<void> {
-    const { access, terminal } = this.#call;
-    const name = scratchName(this.#name);
-    const stoppable = { ...access, call: { ...access.call, signal: this.#signal } };
-    await this.#inTurn(async (live) => {
-      const found = await getIfExists(access, MYSQL_CLUSTERS, name);
-      const isKept =
-        found?.metadata.labels?.[SCRATCH_LABEL] === this.#name &&
-        isReusable(asCluster(found), spec, this.#timeline, ownUid);
-      const tidy = async (): Promise<boolean> => {
-        await this.#removeStaging(live);
-        return !isKept && (await removeLeftover(stoppable, this.#name));
-      };
-      if (await withProgress(terminal, () => 'Cleaning up after an earlier restore', tidy))
-        terminal.err(`Deleted the scratch cluster ${name} that an earlier restore had left.\n`);
-      const origin = ownUid === undefined ? 'an earlier attempt' : 'the previous database';
-      if (isKept) terminal.err(`Using the scratch cluster ${name} of ${origin}.\n`);
-      const labels = { [SCRATCH_LABEL]: this.#name };
-      this.#scratch = isKept ? found : await createCluster(access, { name, labels }, spec);
-      const call = { ...this.#call, access: stoppable, afterTimeout: 'Pass a longer --timeout' };
-      const advice = 'The scratch cluster could not be restored';
-      const { restored } = await untilRestored(call, name, advice);
-      terminal.err(`${name}: Restored up to ${restored?.time}.\n`);
-      for (const warning of restored?.warnings ?? []) this.#warn(warning);
-      const isMoving = spec.bootstrap?.restore?.to?.end === 'archive';
-      this.#retry = isMoving ? `with --to-time ${restored?.time}` : 'to the same point';
-    });
-  }
+function print({ terminal, warn }: Command, { kind, text }: Line): void {
+  if (kind === 'warning') warn(text);
+  else terminal[kind === 'result' ? 'out' : 'err'](`${printable(text)}\n`);
+}
 
-  /** In a new session, because the primary may have changed during a restore of several hours. */
-  async transfer(): Promise<void> {
-    const { access, terminal } = this.#call;
-    const cluster = await this.#writableCluster();
-    using space = watchSpace(cluster, () => getCluster(access, this.#name));
-    const options = {
-      wanted: this.#wanted,
-      signal: anySignal(this.#signal, space.signal),
-      dropsReplaced: this.#options.dropReplaced === true,
-      hasConsumers: cluster.spec.binlog?.endpoint === true,
-      // A local volume is a folder, whatever size its claim has.
-      requireRoom: (sizes: TableSizes) => (access.isBox ? undefined : requireRoom(cluster, sizes)),
-    };
-    await this.#inTurn(async (live, login, isRestricted) => {
-      const openDefiner = definerOpener(access, this.#name, login);
-      const { metadata } = await getCluster(access, scratchName(this.#name));
-      if (metadata.uid !== this.#scratch?.metadata.uid) {
-        this.#retry = null;
-        throw new NotDoneError('Another restore of tables has replaced the scratch cluster');
-      }
-      await this.#connected(metadata.name, async (scratch, scratchLogin) => {
-        await resetSession(scratch);
-        const changes = await describeReplacements(
-          scratch,
-          live,
-          this.#wanted,
-          options.dropsReplaced,
-        );
-        for (const change of changes) this.#warn(change);
-        if (changes.length > 0) await this.#confirm('Replace the tables anyway?');
-        const open = {
-          scratch: () => connectToPrimary(scratchLogin),
-          live: () => connectToPrimary(login),
-        };
-        const transfer = new Transfer(scratch, live, {
-          ...options,
-          open,
-          openDefiner,
-          isRestricted,
-        });
-        this.#transfer = transfer;
-        await withProgress(
-          terminal,
-          () => transfer.progress(),
-          () => transfer.run(),
-        ).catch((error: unknown) => {
-          space.signal.throwIfAborted();
-          throw error;
-        });
-        if (transfer.failures.length === 0) this.#retry = null;
-      });
-    });
-  }
+/** @throws the failure of the restore */
+async function conclude(
+  command: Command,
+  request: Request,
+  { end, retry }: State & { readonly end: End },
+): Promise<void> {
+  await command.watcher.write({ seen: true }).catch(() => {});
+  await disposeOfScratch(command, request, end.keepsScratch ? retry : undefined);
+  if (end.isStopped === true) throw new ExitError(EXIT.interrupted);
+  if (end.failure === undefined) return;
+  const message = end.failure.message.split('\n').map(printable).join('\n');
+  throw end.failure.code === 'not-found' ? new NotFoundError(message) : new NotDoneError(message);
+}
 
-  /** Never throws: the result of the restore matters more, and the next run cleans up too. */
-  async cleanUp(keepsScratch: boolean): Promise<void> {
-    const { access, terminal } = this.#call;
-    const name = scratchName(this.#name);
-    const deletion = `kubectl delete myc ${name}${access.kubectlPlace}`;
-    if (this.#transfer !== null)
-      await this.#inTurn((live) => this.#removeStaging(live)).catch((error: unknown) =>
-        this.#warn(
-          `Cannot remove the temporary tables: ${messageOf(error)}. The next restore of a table removes them.`,
-        ),
-      );
-    if (this.#retry !== null && !this.#signal.aborted)
+/** Never throws: the result of the restore matters more, and the next run cleans up too. */
+async function disposeOfScratch(
+  { access, terminal, warn }: Command,
+  { scratch }: Request,
+  retry: string | undefined,
+): Promise<void> {
+  const object = `myc ${scratch.name}${access.kubectlPlace}`;
+  try {
+    const found = await getIfExists(access, MYSQL_CLUSTERS, scratch.name);
+    if (found?.metadata.uid !== scratch.uid) return;
+    const isKept = isKeptByUser(asCluster(found));
+    if (retry === undefined && !isKept) return await deleteScratch(access, scratch);
+    const use = retry === undefined ? ' as requested' : `, and another restore ${retry} uses it`;
+    terminal.err(
+      `The scratch cluster ${scratch.name} is kept${use}. To delete it, run: kubectl delete ${object}\n`,
+    );
+    const lifetime = found.metadata.annotations?.[EXPIRES_AFTER];
+    if (lifetime !== undefined && !isKept)
       terminal.err(
-        `The scratch cluster ${name} is kept, and another restore ${this.#retry} uses it. To delete it, run: ${deletion}\n`,
+        `It expires ${printable(lifetime)} after its last use. To keep it, run: kubectl annotate --overwrite ${object} ${EXPIRES_AFTER}=${NEVER_EXPIRES}\n`,
       );
-    else if (this.#scratch !== null && !keepsScratch)
-      await deleteScratch(access, this.#scratch).catch((error: unknown) =>
-        this.#warn(`Cannot delete the scratch cluster: ${messageOf(error)}. Run: ${deletion}`),
-      );
-  }
-
-  describeDamage(): string {
-    if (this.#transfer?.hasChanged !== true)
-      return `No table of ${this.#name} was changed in the database ${printable(quoteName(this.#wanted.toSchema))}.`;
-    return [
-      `The restore stopped while it changed ${this.#name}. Each table is either as it was or fully restored, but triggers and other objects may be missing. Run the command again with --overwrite.`,
-      ...describeKept(this.#transfer.kept).map(printable),
-      ...this.#transfer.atRisk.map((it) =>
-        printable(`If this later trigger is missing, create it yourself: ${textOf(it)}`),
-      ),
-    ].join('\n');
-  }
-
-  /** @throws NotDoneError if some objects are missing */
-  printResult(): void {
-    if (this.#transfer === null) return;
-    const { report, warnings, failures, replaced, kept } = this.#transfer;
-    for (const warning of warnings) this.#warn(warning);
-    const { toSchema, toTable } = this.#wanted;
-    const lines = [
-      `${this.#name}: Restored ${report.loaded()}, as of ${this.#point}.`,
-      'The rows and definitions of the tables were compared with the scratch cluster, and match.',
-      ...(toTable === null ? [] : [`The table is ${quoteName(toSchema, toTable)}.`]),
-      ...(replaced.length > 0
-        ? [`Replaced: ${replaced.map((it) => quoteName(it)).join(', ')}`]
-        : []),
-      ...describeKept(kept),
-    ];
-    this.#call.terminal.out(`${lines.map(printable).join('\n')}\n`);
-    if (failures.length > 0) throw new NotDoneError(failures.map(printable).join('\n'));
-  }
-
-  async #writableCluster(): Promise<MysqlCluster> {
-    const cluster = await getCluster(this.#call.access, this.#name);
-    if (cluster.spec.readOnly !== true) return cluster;
-    throw new NotDoneError(
-      `${this.#name} has spec.readOnly, which also stops a restore of tables. Set it to false, or restore into another cluster with --into`,
-    );
-  }
-
-  async #confirm(question: string): Promise<void> {
-    if (this.#options.yes !== true) await confirm(printable(question));
-  }
-
-  async #removeStaging(live: ByteConnection): Promise<void> {
-    for (const line of describeKept(await removeStaging(live)))
-      this.#call.terminal.err(`${printable(line)}\n`);
-  }
-
-  #warn(text: string): void {
-    if (this.#warned.has(text)) return;
-    this.#warned.add(text);
-    const { terminal } = this.#call;
-    terminal.err(`${terminal.paint('yellow', 'warning:')} ${printable(text)}\n`);
-  }
-
-  async #inTurn(work: Work): Promise<void> {
-    await this.#connected(this.#name, async (live, ...rest) => {
-      await takeTurn(live);
-      await work(live, ...rest);
-    });
-  }
-
-  /** A table in any schema can have a foreign key to one that is replaced. */
-  #scopes(isLive: boolean): Scope[] {
-    const { schema, tables, toSchema, overwrite } = this.#wanted;
-    if (isLive) return [overwrite ? [] : [toSchema]];
-    return tables?.map((it) => [schema, it]) ?? [[schema]];
-  }
-
-  async #connected(cluster: string, work: Work) {
-    const { isBox, namespace } = this.#call.access;
-    const name = isBox ? localName({ namespace, name: cluster }) : cluster;
-    const connected = async (login: Login): Promise<void> => {
-      const isLive = cluster === this.#name;
-      const { session, isInternal } = await openFullView({
-        openApplication: () =>
-          isLive ? connectToPrimary(login) : connectToScratch(login, this.#signal),
-        openInternal: definerOpener(this.#call.access, cluster, login),
-        privileges: isLive ? WRITING : READING,
-        scopes: async () => this.#scopes(isLive),
-      });
-      try {
-        await work(session, login, isInternal);
-      } finally {
-        await session.end();
-      }
-    };
-    await withEndpoint(this.#context, this.#options, { name, endpoint: 'primary' }, connected);
+  } catch (error) {
+    warn(`Cannot delete the scratch cluster: ${messageOf(error)}. Run: kubectl delete ${object}`);
   }
 }

@@ -1,22 +1,25 @@
 /** The temporary cluster that tables are copied from. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { Login } from '@radondb/api';
-import { claimName, type MysqlCluster } from '@radondb/api';
+import {
+  claimName,
+  EXPIRES_AFTER,
+  isKeptByUser,
+  type MysqlCluster,
+  SCRATCH_LIFETIME,
+} from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
-import { isConflict, isNotFound, type KubeObject } from '@radondb/kube';
+import { isConflict, isNotFound } from '@radondb/kube';
 import { scratchName } from '@radondb/kube/clusters';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
-import type { ByteConnection } from '@radondb/mysql/client';
 import { messageOf } from '@radondb/runtime';
 import { NotDoneError } from '../../exit-codes.ts';
 import { getIfExists } from '../../kube/agent.ts';
 import { conditionOf } from '../../kube/await-spec.ts';
+import { asCluster } from '../../kube/clusters.ts';
 import type { KubeAccess } from '../../kube/connect.ts';
-import { connectToPrimary } from '../../transfer/connection.ts';
 
 const DELETION_MS = 5 * 60_000;
-const LOGIN_MS = 60_000;
 const LOOK_EVERY_MS = 250;
 /** MySQL 8.4 can report error 1524 for an account that does not exist yet. */
 const ACCESS_DENIED = /MySQL error (1045|1524):/;
@@ -40,18 +43,15 @@ export function scratchSpec(copy: MysqlCluster['spec']): MysqlCluster['spec'] {
 /**
  * Whether the scratch cluster of an earlier run has the data that `spec` asks for. The end of the
  * archive moves, so a restore to it can be continued only by naming the time that it has reached.
- * @param ownUid the scratch cluster from which this command has copied another database
  */
 export function isReusable(
   found: MysqlCluster,
   spec: MysqlCluster['spec'],
   timeline: string | undefined,
-  ownUid?: string,
 ): boolean {
   const [had, wanted] = [found.spec.bootstrap?.restore, spec.bootstrap?.restore];
   const { phase, restored } = found.status?.restore ?? {};
   if (found.metadata.deletionTimestamp !== undefined || phase !== 'Restored') return false;
-  if (ownUid !== undefined && found.metadata.uid === ownUid) return true;
   if (conditionOf(found, 'Ready')?.status !== 'True') return false;
   if (restored?.timeline !== timeline || !isDeepStrictEqual(had?.from, wanted?.from)) return false;
   const exposure = ({ pod }: MysqlCluster['spec']): unknown => [pod?.labels ?? {}, pod?.sidecars];
@@ -71,22 +71,13 @@ export async function removeLeftover(access: KubeAccess, cluster: string): Promi
     throw new NotDoneError(
       `Cannot create the scratch cluster: MysqlCluster ${name} exists and was not created by this command`,
     );
-  if (found !== undefined) await deleteScratch(access, found);
+  if (found !== undefined && isKeptByUser(asCluster(found)))
+    throw new NotDoneError(
+      `The scratch cluster ${name} has been marked to be kept, and has other data than this restore needs. Restore with --into instead, or allow its deletion: kubectl patch myc ${name}${access.kubectlPlace} --type merge -p '{"metadata":{"annotations":{"${EXPIRES_AFTER}":"${SCRATCH_LIFETIME}"}},"spec":{"deletionProtection":false}}'`,
+    );
+  if (found !== undefined) await deleteScratch(access, found.metadata);
   await untilGone(access, name);
   return found !== undefined;
-}
-
-/** The agent sets the application account's new password shortly after the cluster is ready. */
-export async function connectToScratch(login: Login, signal: AbortSignal): Promise<ByteConnection> {
-  const endMs = performance.now() + LOGIN_MS;
-  for (;;) {
-    try {
-      return await connectToPrimary(login);
-    } catch (error) {
-      if (!isDenied(error) || performance.now() > endMs) throw error;
-      await sleep(LOOK_EVERY_MS, undefined, { signal });
-    }
-  }
 }
 
 /** A failed login ends the connection, so its SqlError has no errno. */
@@ -94,12 +85,17 @@ export function isDenied(error: unknown): boolean {
   return ACCESS_DENIED.test(messageOf(error));
 }
 
-export async function deleteScratch(access: KubeAccess, { metadata }: KubeObject): Promise<void> {
-  const options = { ...access.call, preconditions: { uid: metadata.uid } };
-  await access.client.delete(MYSQL_CLUSTERS, metadata, options).catch((error: unknown) => {
-    // A conflict means that the name now belongs to the scratch cluster of another run.
-    if (!isNotFound(error) && !isConflict(error)) throw error;
-  });
+export async function deleteScratch(
+  access: KubeAccess,
+  { name, uid }: { readonly name: string; readonly uid: string },
+): Promise<void> {
+  const options = { ...access.call, preconditions: { uid } };
+  await access.client
+    .delete(MYSQL_CLUSTERS, { namespace: access.namespace, name }, options)
+    .catch((error: unknown) => {
+      // A conflict means that the name now belongs to the scratch cluster of another run.
+      if (!isNotFound(error) && !isConflict(error)) throw error;
+    });
 }
 
 /** The garbage collector deletes a claim that has an owner. Any other one is not waited for. */

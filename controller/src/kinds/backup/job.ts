@@ -6,6 +6,7 @@ import {
   configMapName,
   NOT_COPIED,
   NOT_EVICTED,
+  OUTSIDE_MESH,
   readQuantity,
   statefulSetName,
   tlsSecretName,
@@ -19,7 +20,6 @@ import {
 import { type BackupStoreSpec, backupPodLabels, storeLabels } from '@radondb/api/v1';
 import type { ObjectToWrite } from '@radondb/kube';
 import type { OperatorSettings } from '../cluster/resources/model-of.ts';
-import { OUTSIDE_MESH } from '../cluster/resources/platform-defaults.ts';
 import {
   podSecurity,
   resourcesAsTexts,

@@ -1,11 +1,10 @@
 /** The Job that copies to the second store. It gets no private key and no certificate. Pure. */
-import { NOT_COPIED } from '@radondb/api';
+import { NOT_COPIED, OUTSIDE_MESH } from '@radondb/api';
 import type { CopyTask } from '@radondb/api/backup';
 import { backupPodLabels, storeLabels } from '@radondb/api/v1';
 import type { KubeObject, ObjectToWrite } from '@radondb/kube';
 import { jobPod, resourcesOf } from '../backup/job.ts';
 import { ownerReference } from '../cluster/resources/metadata.ts';
-import { OUTSIDE_MESH } from '../cluster/resources/platform-defaults.ts';
 import { withPullSettings } from '../cluster/resources/pod-settings.ts';
 import { copyAccountName } from '../cluster/resources/service-account.ts';
 import { storeAccess } from '../cluster/resources/store-access.ts';

@@ -1,14 +1,8 @@
 /** What new clusters get so that they fit service meshes, quotas and nodes without zone labels. */
 import type { V1PodSecurityContext } from '@kubernetes/client-node';
-import { versionedDefaults } from '@radondb/api';
+import { OUTSIDE_MESH, versionedDefaults } from '@radondb/api';
 import type { ClusterModel, ContainerResources } from './model.ts';
 import { resourcesAsTexts } from './pod-settings.ts';
-
-/** Members already use mutual TLS, and a proxy that restarts would cut off raft and replication. */
-export const OUTSIDE_MESH = {
-  labels: { 'sidecar.istio.io/inject': 'false', 'istio.io/dataplane-mode': 'none' },
-  annotations: { 'linkerd.io/inject': 'disabled' },
-} as const;
 
 function isNew({ defaultsVersion }: ClusterModel): boolean {
   return versionedDefaults(defaultsVersion).platformDefaults;

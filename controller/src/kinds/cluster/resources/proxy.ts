@@ -7,6 +7,7 @@ import {
   configMapName,
   credentialsSecretName,
   MEMBER_PORTS,
+  OUTSIDE_MESH,
   proxyName,
   versionedDefaults,
 } from '@radondb/api';
@@ -18,7 +19,6 @@ import { PROXY_PORTS } from './any-service.ts';
 import { objectOf, proxySelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { resourcesOf } from './model-of.ts';
-import { OUTSIDE_MESH } from './platform-defaults.ts';
 import { podSecurity, withPullSettings } from './pod-settings.ts';
 import {
   PAYLOAD,

@@ -1,0 +1,84 @@
+/** Completes or removes what a swap has left. Each function can be repeated after an interruption. */
+import { type ByteConnection, listSchemas } from '@radondb/mysql/client';
+import { type Named, quoteName } from '@radondb/mysql/sql';
+import { nameOf, readForeignKeys } from './foreign-keys.ts';
+import {
+  detach,
+  dropReplaced,
+  findUnkeepable,
+  freeTime,
+  type Kept,
+  keep,
+  type Place,
+} from './keep.ts';
+import { isRejection, patiently, readCatalog } from './live.ts';
+import { APART, HOLDING, isTransient, ORIGIN, STAGING, within } from './staging.ts';
+
+interface Replaced {
+  readonly tables: readonly string[];
+  readonly areDropped: boolean;
+  readonly keptAtMs: number;
+}
+
+/** Points the foreign keys of other tables at the restored ones, and keeps or drops the replaced. */
+export async function finishSwap(
+  live: ByteConnection,
+  place: Place,
+  { tables, areDropped, keptAtMs }: Replaced,
+): Promise<Kept[]> {
+  const { staging } = place;
+  const catalog = await readCatalog(live);
+  const held = tables.filter((it) => catalog.find({ kind: 'TABLE', ...staging.held(it) }));
+  const unkeepable = await findUnkeepable(
+    live,
+    held.map((it) => staging.held(it)),
+  );
+  const dropped = held.filter((it) => areDropped || unkeepable.has(staging.held(it).name));
+  const others = held.filter((it) => !dropped.includes(it));
+  await detach(live, place, others);
+  const referenced = (await readForeignKeys(live))
+    .filter(({ child }) => child.schema !== HOLDING && !isTransient(child))
+    .map(({ parent }) => nameOf(parent));
+  const parents = tables.filter(
+    (name) => !others.includes(name) && referenced.includes(nameOf(staging.held(name))),
+  );
+  await dropReplaced(live, place, dropped, parents);
+  return await keep(live, place, others, keptAtMs);
+}
+
+/**
+ * Drops what a restore has staged. After a swap that was interrupted and not saved, it repairs the
+ * foreign keys and keeps the replaced tables.
+ */
+export async function removeStaging(live: ByteConnection): Promise<Kept[]> {
+  const kept: Kept[] = [];
+  const schemas = await listSchemas(live);
+  const catalog = await readCatalog(live);
+  const exists = (table: Named): boolean => catalog.find({ kind: 'TABLE', ...table }) !== undefined;
+  const finish = async (place: Place): Promise<void> => {
+    const tables = catalog
+      .objectsIn(place.schema)
+      .filter(({ kind, name }) => kind === 'TABLE' && exists(place.staging.held(name)))
+      .map(({ name }) => name);
+    const keptAtMs = freeTime(catalog, place.schema, tables);
+    kept.push(...(await finishSwap(live, place, { tables, areDropped: false, keptAtMs })));
+  };
+  if (exists({ schema: HOLDING, name: ORIGIN })) {
+    const schema = await live.value(`SELECT name FROM ${quoteName(HOLDING, ORIGIN)}`);
+    await finish({ schema, staging: APART });
+  }
+  for (const schema of [STAGING, HOLDING])
+    if (schemas.delete(schema)) await patiently(live, `DROP DATABASE ${quoteName(schema)}`);
+  for (const schema of schemas.keys()) {
+    const left = catalog.objectsIn(schema).filter(isTransient);
+    if (left.length === 0) continue;
+    await live.rows(`USE ${quoteName(schema)}`);
+    await finish({ schema, staging: within(schema) });
+    for (const object of left)
+      await patiently(live, `DROP ${object.kind} IF EXISTS ${nameOf(object)}`).catch((error) => {
+        // The application may not drop a routine of root. The next trial of a routine does.
+        if (object.kind === 'TABLE' || !isRejection(error)) throw error;
+      });
+  }
+  return kept;
+}
