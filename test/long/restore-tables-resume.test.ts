@@ -150,8 +150,60 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
   it('replaces no table after an interruption of hours', async () => {
     await record(TABLE);
     await run((sql) => sql.startsWith('RENAME'));
-    await servers.live('UPDATE radondb.table_restore SET written_at = written_at - 7200');
+    await age(2);
     assert.match((await run()).failure.message, /more than an hour/);
+    await assertState('0,0');
+  });
+
+  const age = (hours) =>
+    servers.live(`UPDATE radondb.table_restore SET written_at = written_at - ${hours * 3_600}`);
+
+  it('does not copy again after an interruption of hours', async () => {
+    await record(TABLE);
+    await run((sql) => /^INSERT INTO `radondb-restore-new`/.test(sql));
+    await age(2);
+    assert.match((await run()).failure.message, /could not work .* more than an hour/);
+    await assertState('0,0');
+  });
+
+  it('only names the missing triggers of a forgotten swap, and repairs its foreign keys', async () => {
+    await record(TABLE, { isRestricted: true });
+    await run((sql) => /^CREATE .*TRIGGER `?later/.test(sql));
+    await age(100);
+    await withRecord((it) => it.write({ stop: true }));
+    assert.match((await run()).failure.message, /not completed its swap.*more than a day/);
+    assert.match(await said(), /`later` is missing. It was: CREATE.*NEW.v \+ 3.*is kept as/s);
+    const found = (await servers.live(DEFINITIONS)).flat();
+    assert.deepEqual(found.slice(0, 2), INTACT.slice(0, 2));
+  });
+
+  it('changes nothing once everything was in place', async () => {
+    await record(TABLE);
+    await run((sql) => sql.includes('AND NOT EXISTS'));
+    await servers.live('DROP TRIGGER shop.later');
+    assert.deepEqual(await run(), { keepsScratch: false });
+    assert.ok(!(await servers.live(DEFINITIONS)).flat().includes('later 2 t'));
+  });
+
+  it('ends if its table has been dropped, so that the next restore can start', async () => {
+    await record(TABLE, { isRestricted: true });
+    await run((sql) => /^ALTER TABLE .* DROP CHECK `small_/.test(sql));
+    await servers.live('DROP TABLE shop.child, shop.t');
+    assert.match((await run()).failure.message, /not completed its swap.*1146/);
+    assert.equal((await withRecord((it) => it.read('staged'))).staged, undefined);
+  });
+
+  it('still waits for the confirmation of a changed definition', async () => {
+    await servers.live('ALTER TABLE shop.t ADD plan INT');
+    await record(TABLE, { asks: true });
+    const question = Buffer.from('"question"').toString('hex');
+    await run((sql) => sql.includes(question));
+    assert.equal(await run((sql) => sql.includes("'answer'")), null);
+    const { state } = await withRecord((it) => it.read('state'));
+    await withRecord((it) =>
+      it.write({ answer: { question: state.value.question, isYes: false } }),
+    );
+    assert.equal((await run()).failure.message, 'Nothing was changed');
     await assertState('0,0');
   });
 

@@ -19,8 +19,9 @@ import type { Wanted } from './wanted.ts';
 const LOOK_MS = 500;
 const MOST_COPIES = 5;
 /** After a longer interruption, the user no longer expects the tables to be replaced. */
-const SWAP_WITHIN_MS = 3_600_000;
-const ANSWER_WITHIN_MS = 24 * 3_600_000;
+export const CONTINUE_WITHIN_MS = 3_600_000;
+/** After a day, saved definitions may be older than what the user has created since. */
+const DAY_MS = 24 * 3_600_000;
 
 /** What the attempts of one process share. */
 export interface Shared {
@@ -29,6 +30,10 @@ export interface Shared {
   readonly stop: AbortController;
   /** Once it is set, attempts only finish a swap and clean up. */
   failure: End['failure'];
+  /** Why MySQL keeps refusing to finish the swap. */
+  refusal: string | undefined;
+  /** Whether nobody had worked on the restore for long when this unattended process took it over. */
+  isOverdue: boolean;
   /** As it was last saved. */
   staged: Staged | undefined;
   mark(value?: typeof IN_SWAP): Promise<void>;
@@ -92,8 +97,13 @@ export class Attempt {
     this.#shared.staged = staged?.value;
     if (staged === undefined) return;
     const placement = this.#placement(await this.#open(this.#route), staged.value, this.#signal);
+    const { swap, placed } = staged.value;
+    const isStale =
+      placed === undefined && staged.ageMs > DAY_MS && this.#shared.stop.signal.aborted;
+    const cause = isStale ? 'It was interrupted more than a day ago' : this.#shared.refusal;
+    if (swap !== undefined && cause !== undefined) return await this.#giveUp(placement, cause);
     const position = await placement.settle();
-    const isLate = staged.ageMs > SWAP_WITHIN_MS;
+    const isLate = staged.ageMs > CONTINUE_WITHIN_MS;
     const isWanted = this.#isWanted();
     if (position === 'moved' || (position === 'staged' && isWanted && !isLate))
       return await this.#place(placement);
@@ -102,6 +112,15 @@ export class Attempt {
       throw new NotDoneError(
         'The restore was interrupted for more than an hour just before its swap. Run the command again',
       );
+  }
+
+  /** The cleanup still repairs the foreign keys and keeps the replaced tables. */
+  async #giveUp(placement: Placement, cause: string): Promise<void> {
+    const message = `The restore has not completed its swap: ${cause}. Each table is either as it was or fully restored. Create the objects that the warnings name`;
+    const state = { done: this.#state.done + 1, missing: { code: 'not-done', message } };
+    await this.#save(linesOf('warning', await placement.describeMissing()), state, {
+      staged: null,
+    });
   }
 
   /** At the end, the result of the restore matters more, and the next one cleans up too. */
@@ -133,6 +152,7 @@ export class Attempt {
         await this.#save([], { retry: undefined });
         throw scratchGone(scratch.name);
       }
+      this.#requireTimely(cluster);
       if (this.#state.retry !== undefined) return;
       const { phase, restored } = cluster.status?.restore ?? {};
       if (isTrue(cluster, 'Stalled'))
@@ -157,6 +177,17 @@ export class Attempt {
       this.progress = () => `${scratch.name}: ${message}`;
       await this.#wait();
     }
+  }
+
+  /** A pod that could not start for hours must not replace tables that have been repaired since. */
+  #requireTimely({ status }: MysqlCluster): void {
+    const ready = status?.conditions?.find((it) => it.type === 'Ready' && it.status === 'True');
+    const readyMs = Date.now() - Date.parse(ready?.lastTransitionTime ?? '');
+    if (this.#shared.isOverdue && (this.#state.retry !== undefined || readyMs > CONTINUE_WITHIN_MS))
+      throw new NotDoneError(
+        'The Job could not work on the restore for more than an hour. Run the command again',
+      );
+    this.#shared.isOverdue = false;
   }
 
   async #copyAndPlace(wanted: Wanted): Promise<void> {
@@ -199,15 +230,15 @@ export class Attempt {
   }
 
   async #confirm(changes: readonly string[]): Promise<void> {
-    const count = this.#state.lines.length;
-    const { question: open } = this.#state;
-    await this.#save(linesOf('warning', changes));
-    // An earlier attempt has had the same changes confirmed.
-    if (!this.#request.asks || (this.#state.lines.length === count && open === undefined)) return;
-    const question = this.#state.lines.length;
-    await this.#save([], { question });
+    const { lines, question: open } = this.#state;
+    // An earlier attempt has had the known changes confirmed, unless its question is still open.
+    const added = changes.filter((it) => !lines.some(({ text }) => text === it));
+    const asks = this.#request.asks && (added.length > 0 || open !== undefined);
+    const question = asks ? lines.length + added.length : undefined;
+    await this.#save(linesOf('warning', added), { question });
+    if (!asks) return;
     this.progress = () => 'Waiting for a confirmation';
-    for (const endMs = performance.now() + ANSWER_WITHIN_MS; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + DAY_MS; performance.now() < endMs; ) {
       const { value } = (await this.#turn.record.read('answer')).answer ?? {};
       if (value?.question !== question) await this.#wait();
       else if (value.isYes) return await this.#save([], { question: undefined });

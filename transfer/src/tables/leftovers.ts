@@ -24,8 +24,22 @@ interface Replaced {
 export async function finishSwap(
   live: ByteConnection,
   place: Place,
-  { tables, areDropped, keptAtMs }: Replaced,
+  replaced: Replaced,
 ): Promise<Kept[]> {
+  const kept = await dropUnkept(live, place, replaced);
+  await detach(live, place, kept);
+  return await keep(live, place, kept, replaced.keptAtMs);
+}
+
+/**
+ * A restored table must have no trigger yet if it takes over the children of a dropped one.
+ * @returns the replaced tables that remain to be kept
+ */
+export async function dropUnkept(
+  live: ByteConnection,
+  place: Place,
+  { tables, areDropped }: Omit<Replaced, 'keptAtMs'>,
+): Promise<string[]> {
   const { staging } = place;
   const catalog = await readCatalog(live);
   const held = tables.filter((it) => catalog.find({ kind: 'TABLE', ...staging.held(it) }));
@@ -35,7 +49,6 @@ export async function finishSwap(
   );
   const dropped = held.filter((it) => areDropped || unkeepable.has(staging.held(it).name));
   const others = held.filter((it) => !dropped.includes(it));
-  await detach(live, place, others);
   const referenced = (await readForeignKeys(live))
     .filter(({ child }) => child.schema !== HOLDING && !isTransient(child))
     .map(({ parent }) => nameOf(parent));
@@ -43,7 +56,7 @@ export async function finishSwap(
     (name) => !others.includes(name) && referenced.includes(nameOf(staging.held(name))),
   );
   await dropReplaced(live, place, dropped, parents);
-  return await keep(live, place, others, keptAtMs);
+  return others;
 }
 
 /**

@@ -97,7 +97,11 @@ export function isRejection(error: unknown): error is SqlError {
 /** Whether the server was lost or is no longer the primary, so that another attempt can succeed. */
 export function isInterruption(error: unknown): boolean {
   if (!(error instanceof SqlError)) return error instanceof Error && isInterruption(error.cause);
-  return error.errno === null || READ_ONLY_ERRORS.includes(error.errno);
+  return error.errno === null || isReadOnly(error);
+}
+
+export function isReadOnly(error: unknown): boolean {
+  return error instanceof SqlError && READ_ONLY_ERRORS.includes(error.errno ?? 0);
 }
 
 /** Runs a statement that needs metadata locks on tables that are in use. */

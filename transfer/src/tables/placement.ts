@@ -3,7 +3,7 @@
  * continues from what it has saved, in any process and on any primary.
  */
 import { type ByteConnection, viewError } from '@radondb/mysql/client';
-import { type Named, quoteName } from '@radondb/mysql/sql';
+import { type Named, type ObjectKind, quoteName } from '@radondb/mysql/sql';
 import { count } from '@radondb/runtime';
 import type { Definition } from '../dump/definitions.ts';
 import { Report } from '../import/report.ts';
@@ -11,7 +11,7 @@ import { renameConstraints } from './constraint-names.ts';
 import { type OpenDefiner, withDefiners } from './definers.ts';
 import { nameOf, orphanQuery, readForeignKeys } from './foreign-keys.ts';
 import { type Kept, renameBack } from './keep.ts';
-import { finishSwap } from './leftovers.ts';
+import { dropUnkept, finishSwap } from './leftovers.ts';
 import {
   cannotCreate,
   createProgram,
@@ -46,6 +46,8 @@ export interface Staged {
   readonly failures: readonly string[];
   /** What `settle` has done or could not do. The user must learn it even if the restore ends there. */
   readonly repairs?: readonly string[];
+  /** Present once every object is in place. Nothing is changed after that. */
+  readonly placed?: Pick<Outcome, 'loaded' | 'warnings' | 'failures'>;
   /** Present while the tables in use may differ from what they were. */
   readonly swap?: SavedSwap | undefined;
 }
@@ -92,6 +94,7 @@ export class Placement {
 
   /** Gives the tables in use their triggers again, whether or not RENAME TABLE has run. */
   async settle(): Promise<Position> {
+    if (this.#staged.placed !== undefined) return 'moved';
     let position: Position = 'lost';
     await this.#withDefiners(async (session) => {
       position = await this.#position(session);
@@ -99,9 +102,13 @@ export class Placement {
       if (position === 'staged') await dropProbe(session, this.#swap);
       if (swap === undefined) return;
       const isMoved = position === 'moved';
+      if (isMoved && !swap.isRenamed) await this.#save({ swap: { ...swap, isRenamed: true } });
+      const replaced = { tables: swap.replaced, areDropped: this.#swap.dropsReplaced };
+      await enter(session, this.#swap.schema, this.#staged.collation);
+      if (isMoved) await dropUnkept(session, this.#swap, replaced);
       const said = { repairs: [...repairs], failures: [...failures] };
       await createMissing(session, this.#swap, isMoved ? swap.triggers : swap.previous, said);
-      await this.#save({ ...said, swap: isMoved ? { ...swap, isRenamed: true } : undefined });
+      await this.#save({ ...said, ...(!isMoved && { swap: undefined }) });
     });
     return position;
   }
@@ -120,7 +127,49 @@ export class Placement {
 
   /** After an interruption, call `settle` first. */
   async run(): Promise<Outcome> {
-    const [live, { schema, tables }] = [this.#live, this.#swap];
+    const { schema, tables } = this.#swap;
+    const placed = this.#staged.placed ?? (await this.#place());
+    await this.#save({ placed });
+    this.progress = 'Checking the foreign keys';
+    const orphans = await this.#findOrphans(
+      (it) => it.schema === schema && tables.includes(it.name),
+    );
+    const { warnings, failures, repairs = [], swap } = this.#staged;
+    return {
+      loaded: placed.loaded,
+      replaced: swap?.replaced ?? [],
+      kept: await this.#findKept(),
+      warnings: [
+        ...warnings,
+        ...(swap?.warnings ?? []),
+        ...repairs,
+        ...placed.warnings,
+        ...orphans,
+      ],
+      failures: [...failures, ...placed.failures],
+    };
+  }
+
+  /** For a swap that is given up: what the user may have to create. */
+  async describeMissing(): Promise<string[]> {
+    const [{ schema, tables }, { swap, programs }] = [this.#swap, this.#staged];
+    const existing = (await readTriggers(this.#live, schema, tables)).map(({ name }) => name);
+    const catalog = await readCatalog(this.#live);
+    return [
+      ...((swap?.isRenamed ? swap.triggers : swap?.previous) ?? []).filter(
+        ({ name }) => !existing.includes(name),
+      ),
+      ...programs.filter(
+        ({ kind, name }) => !catalog.find({ kind: kind as ObjectKind, schema, name }),
+      ),
+    ].map(
+      (it) =>
+        `The ${it.kind.toLowerCase()} ${quoteName(schema, it.name)} is missing. It was: ${textOf(it)}`,
+    );
+  }
+
+  async #place(): Promise<NonNullable<Staged['placed']>> {
+    const [live, { schema }] = [this.#live, this.#swap];
     const { wanted, collation, programs, provisional, rebuildable } = this.#staged;
     const isResumed = this.#staged.swap !== undefined;
     const said = { report: this.#count(), warnings: [] as string[], failures: [] as string[] };
@@ -140,25 +189,8 @@ export class Placement {
       await createPrograms(session, programs, { wanted: target, collation, before }, said);
     });
     const renamed = await renameConstraints(live, schema, provisional, new Set(rebuildable));
-    this.progress = 'Checking the foreign keys';
-    const orphans = await this.#findOrphans(
-      (it) => it.schema === schema && tables.includes(it.name),
-    );
-    const { warnings, failures, repairs = [], swap } = this.#staged;
-    return {
-      loaded: said.report.loaded(),
-      replaced: swap?.replaced ?? [],
-      kept: await this.#findKept(),
-      warnings: [
-        ...warnings,
-        ...(swap?.warnings ?? []),
-        ...repairs,
-        ...said.warnings,
-        ...renamed,
-        ...orphans,
-      ],
-      failures: [...failures, ...said.failures],
-    };
+    const warnings = [...said.warnings, ...renamed];
+    return { loaded: said.report.loaded(), warnings, failures: said.failures };
   }
 
   async #save(change: Partial<Staged>): Promise<void> {

@@ -2,9 +2,9 @@
 import { IN_SWAP, IN_USE_EVERY_MS } from '@radondb/api';
 import { codeOf, messageOf, pause } from '@radondb/runtime';
 import { NotDoneError } from '@radondb/runtime/command';
-import { Attempt, type Shared } from './attempt.ts';
+import { Attempt, CONTINUE_WITHIN_MS, type Shared } from './attempt.ts';
 import { describeDamage, describeUnchanged } from './describe.ts';
-import { BusyError, isInterruption } from './live.ts';
+import { BusyError, isInterruption, isReadOnly } from './live.ts';
 import type { Staged } from './placement.ts';
 import { type RestorePorts, UnreachableError } from './ports.ts';
 import { type End, RECORD_FORMAT, type Request } from './record.ts';
@@ -42,6 +42,8 @@ class Runner implements Shared {
   readonly ports: RestorePorts;
   readonly stop = new AbortController();
   failure: End['failure'];
+  refusal: string | undefined;
+  isOverdue = false;
   staged: Staged | undefined;
   readonly #cluster: string;
   readonly #id: string;
@@ -65,6 +67,7 @@ class Runner implements Shared {
       } catch (error) {
         // The attempt after the signal only cleans up.
         if (isLast) return null;
+        if (isReadOnly(error)) await this.#endIfFrozen();
         await pause(this.#judge(error), this.ports.signal);
       }
     }
@@ -92,8 +95,18 @@ class Runner implements Shared {
       this.onHealthy();
       throw new UnreachableError(error.message);
     });
-    const { request, state, stop } = await turn.record.read('request', 'state', 'stop');
-    if (request?.value.id !== this.#id || state === undefined) return null;
+    const found = await turn.record.read('request', 'state', 'stop', 'progress');
+    const { request, state, stop } = found;
+    if (request?.value.id !== this.#id || state === undefined) {
+      // The whole cluster has gone back in time, and the swap with it.
+      const wasSwapping = this.staged !== undefined;
+      this.staged = undefined;
+      if (wasSwapping && request?.value.scratch.uid !== this.#request?.scratch.uid)
+        await this.mark().catch(() => {});
+      return null;
+    }
+    const idleMs = Math.min(state.ageMs, found.progress?.ageMs ?? state.ageMs);
+    this.isOverdue ||= ports.isUnattended && idleMs > CONTINUE_WITHIN_MS;
     if (request.value.format !== RECORD_FORMAT) return null;
     if (state.value.end !== undefined) return state.value.end;
     [this.#request, this.#done] = [request.value, state.value.done];
@@ -119,6 +132,15 @@ class Runner implements Shared {
     }
   }
 
+  /** Unlike a switchover, spec.readOnly is the user's decision. @throws AbandonedError */
+  async #endIfFrozen(): Promise<void> {
+    const cluster = await this.ports.readCluster(this.#cluster).catch(() => null);
+    if (cluster?.spec.readOnly !== true) return;
+    const message = `spec.readOnly of ${this.#cluster} was set during the restore`;
+    this.failure ??= { code: 'not-done', message };
+    if (!this.ports.isUnattended) throw this.#abandoned(message);
+  }
+
   /** @returns how long to wait before the next attempt @throws AbandonedError */
   #judge(error: unknown): number {
     const { stop, ports } = this;
@@ -133,7 +155,8 @@ class Runner implements Shared {
     if (!isPassing) {
       this.failure ??= failure;
       this.#refusals += 1;
-      if (this.#refusals > MOST_REFUSALS) throw this.#abandoned(failure.message);
+      if (this.refusal !== undefined) throw this.#abandoned(failure.message);
+      if (this.#refusals > MOST_REFUSALS) this.refusal = failure.message;
       return isEnding ? REFUSED_MS : 0;
     }
     ports.log?.(`Trying again after an interruption: ${failure.message}`);

@@ -12,6 +12,8 @@ const LOST_MS = 120_000;
 const SERVER = 'SELECT @@server_uuid';
 /** Each change of the progress is a transaction in the binary log. */
 const PROGRESS_MS = 3_000;
+/** Its age tells the next process how long nobody has worked. */
+const UNCHANGED_MS = 300_000;
 
 export class Turn implements AsyncDisposable {
   readonly record: RestoreRecord;
@@ -73,7 +75,7 @@ export class Turn implements AsyncDisposable {
         await this.#session.run('DO 1');
         beatAtMs = performance.now();
         if ((await this.record.read('stop')).stop !== undefined) onStop();
-        if (progress() === written || beatAtMs < dueMs) continue;
+        if (beatAtMs < dueMs + (progress() === written ? UNCHANGED_MS : 0)) continue;
         [written, dueMs] = [progress(), beatAtMs + PROGRESS_MS];
         await this.record.write({ progress: written });
       }

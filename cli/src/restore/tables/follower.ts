@@ -32,6 +32,8 @@ const SWAP_WITHIN_MS = 10_000;
 export class Follower {
   /** Whether this process works on the restore. */
   isLocal = false;
+  /** Whether the request to stop has reached the cluster. */
+  hasStopped = false;
   readonly #command: Command;
   readonly #request: Request;
   readonly #stop: AbortSignal;
@@ -41,7 +43,6 @@ export class Follower {
   #progress = '';
   #shown = 0;
   #answered: number | undefined;
-  #hasStopped = false;
   #checkAtMs = 0;
   readonly #since = new Map<string, number>();
 
@@ -116,7 +117,7 @@ export class Follower {
         return null;
       });
       if (found === null) {
-        if (this.#stop.aborted && !this.#hasStopped && (await this.#stopByDeletion())) {
+        if (this.#stop.aborted && !this.hasStopped && (await this.#stopByDeletion())) {
           this.#command.warn(
             `${this.#request.cluster} accepts no writes, so the restore was stopped by deleting its scratch cluster. The next restore of a table removes the temporary tables.`,
           );
@@ -137,9 +138,9 @@ export class Follower {
     const state = found.state?.value;
     if (found.request?.value.id !== this.#request.id || state === undefined || state.end)
       return found;
-    if (this.#stop.aborted && !this.#hasStopped) {
+    if (this.#stop.aborted && !this.hasStopped) {
       await watcher.write({ stop: true });
-      this.#hasStopped = true;
+      this.hasStopped = true;
     }
     const isBusy = this.isLocal || (await watcher.isBusy());
     if (isBusy) this.#progress = found.progress?.value ?? 'Starting';

@@ -1,9 +1,9 @@
 /** `restore --table` and `--database`: starts a restore or attaches to it, and follows it to its end. */
 import { createHash } from 'node:crypto';
-import { EXPIRES_AFTER, isKeptByUser, type MysqlCluster, NEVER_EXPIRES } from '@radondb/api';
+import { EXPIRES_AFTER, isKeptByUser, NEVER_EXPIRES } from '@radondb/api';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
-import { messageOf, nameList } from '@radondb/runtime';
+import { limitGarbage, printable } from '@radondb/mysql/sql';
+import { messageOf } from '@radondb/runtime';
 import { NotFoundError } from '@radondb/runtime/command';
 import {
   AbandonedError,
@@ -20,17 +20,16 @@ import { asCluster, getCluster } from '../../kube/clusters.ts';
 import { onStopSignals } from '../../up/stop-signals.ts';
 import type { Call } from '../follow.ts';
 import type { Command } from './command.ts';
+import { type Earlier, requireWritable, settleEarlier } from './earlier.ts';
 import { Follower } from './follower.ts';
 import { jobName } from './job.ts';
 import { confirmOverwrite, prepare, type TableOptions } from './prepare.ts';
 import { Routes } from './routes.ts';
 import { deleteScratch } from './scratch.ts';
-import { isJobActive, recordRestore, startJob } from './start.ts';
+import { recordRestore, startJob } from './start.ts';
 import { Watcher } from './watcher.ts';
 
-/** The end of the archive moves, so a later command for it asks for other data. */
-const SAME_END_MS = 3_600_000;
-const ATTACH = 'To follow it or to see its result, run the same command again.';
+const ATTACH = 'If this command is lost, run it again to follow the restore or to see its result.';
 
 export async function restoreTables(
   context: Context,
@@ -40,10 +39,6 @@ export async function restoreTables(
 ): Promise<void> {
   limitGarbage(!access.isBox);
   const cluster = await getCluster(access, name);
-  if (cluster.spec.readOnly === true)
-    throw new NotDoneError(
-      `${name} has spec.readOnly, which also stops a restore of tables. Set it to false, or restore into another cluster with --into`,
-    );
   const routes = new Routes(context, options, access, name);
   await using watcher = await Watcher.open(
     routes,
@@ -51,7 +46,7 @@ export async function restoreTables(
     `${access.command} restart ${name}${access.place}`,
   );
   const clusters = { group: 'radondb.com', resource: 'mysqlclusters', verbs: [] };
-  const mayPatch = !watcher.isBlind && (await mayI(access, clusters, 'patch'));
+  const mayPatch = !watcher.isBlind && (access.isBox || (await mayI(access, clusters, 'patch')));
   const warned = new Set<string>();
   const warn = (text: string): void => {
     if (!warned.has(text))
@@ -68,14 +63,18 @@ export async function restoreTables(
     warn,
     isConfirmed: options.yes === true,
   };
-  if (options.dryRun === true) return void (await prepare(command, cluster, options));
   const key = keyOf(options);
-  const earlier = await settleEarlier(command, cluster, key, options);
-  if (earlier.attachTo !== undefined) {
-    const request = earlier.attachTo;
-    return await see(command, async () => request, earlier.isAbandoned === true);
+  const earlier: Earlier =
+    options.dryRun === true ? {} : await settleEarlier(command, cluster, key);
+  const { attachTo, needsHost = false, staleResult } = earlier;
+  if (attachTo !== undefined) {
+    await see(command, async () => attachTo, needsHost);
+    if (staleResult !== undefined) throw new NotDoneError(staleResult);
+    return;
   }
+  requireWritable(cluster);
   const prepared = await prepare(command, cluster, options);
+  if (options.dryRun === true) return;
   await confirmOverwrite(prepared, options);
   const asked = {
     key,
@@ -100,75 +99,8 @@ function keyOf({
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
 }
 
-interface Earlier {
-  readonly id?: string;
-  readonly attachTo?: Request;
-  readonly isAbandoned?: boolean;
-}
-
-/** A restore must not run twice because its result was not seen: that would discard writes again. */
-async function settleEarlier(
-  command: Command,
-  cluster: MysqlCluster,
-  key: string,
-  { to }: TableOptions,
-): Promise<Earlier> {
-  const { watcher, terminal } = command;
-  const found = await watcher.read('request', 'state', 'staged', 'seen');
-  if (found.request === undefined || found.state === undefined) return {};
-  const [request, { value: state, ageMs }] = [found.request.value, found.state];
-  const { id } = request;
-  if (found.seen !== undefined) return { id };
-  const isOwn = request.clusterId === cluster.status?.clusterId;
-  const isSame = isOwn && request.key === key;
-  const isFixed = [to.time, to.beforeGtid, to.afterGtid].some((it) => it !== undefined);
-  const isCurrent = isSame && (isFixed || ageMs < SAME_END_MS);
-  if (state.end !== undefined && isCurrent && state.end.isStopped !== true) {
-    terminal.err(
-      'This restore has already ended, with the following result. To repeat it, run the command once more.\n',
-    );
-    return { attachTo: request };
-  }
-  if (state.end === undefined && (await isRunning(command, request, isOwn))) {
-    if (!isSame) throw new NotDoneError(describeRunning(request));
-    terminal.err('This restore is already running. Following it.\n');
-    return { attachTo: request };
-  }
-  if (state.end === undefined && isCurrent && (found.staged !== undefined || state.done > 0)) {
-    terminal.err('This restore was interrupted. Continuing it.\n');
-    return { attachTo: request, isAbandoned: true };
-  }
-  await concludeEarlier(command, request);
-  return { id };
-}
-
-/** @param isOwn false if the record has come with a copy or a restore of the whole cluster */
-async function isRunning(command: Command, request: Request, isOwn: boolean): Promise<boolean> {
-  if (await command.watcher.isBusy()) return true;
-  return isOwn && (await isJobActive(command, request));
-}
-
 async function hasScratch({ access }: Command, { scratch }: Request): Promise<boolean> {
   return (await getIfExists(access, MYSQL_CLUSTERS, scratch.name))?.metadata.uid === scratch.uid;
-}
-
-/** It prints no command, because that would repeat the restore once it has ended and been seen. */
-function describeRunning({ wanted, point }: Request): string {
-  const names = wanted.flatMap(
-    ({ schema, tables }) => tables?.map((it) => quoteName(schema, it)) ?? quoteName(schema),
-  );
-  return printable(
-    `Another restore of tables is running: ${nameList(names)}, as of ${point}. Wait for it. To follow it or to stop it with Ctrl-C, repeat its own command`,
-  );
-}
-
-/** Finishes or reverts its swap, and shows what nobody has seen. */
-async function concludeEarlier(command: Command, request: Request): Promise<void> {
-  const follower = new Follower(command, request, AbortSignal.abort());
-  const say = (text: string): void => command.terminal.err(`Earlier restore: ${printable(text)}\n`);
-  const { end } = await follower.follow(({ text }) => say(text));
-  for (const line of end.failure?.message.split('\n') ?? []) say(line);
-  await command.watcher.write({ seen: true });
 }
 
 /** @param needsHost whether neither a Job nor another command works on the restore */
@@ -181,7 +113,10 @@ async function see(
   const stop = new AbortController();
   let isDetachable = !needsHost;
   const leave = (): never => {
-    if (isDetachable) terminal.err(`\nThe restore continues in the cluster. ${ATTACH}\n`);
+    if (isDetachable)
+      terminal.err(
+        '\nThe restore continues in the cluster. To follow it, run this command again.\n',
+      );
     process.exit(EXIT.interrupted);
   };
   const release = onStopSignals(
@@ -191,7 +126,13 @@ async function see(
       terminal.err('\nStopping and cleaning up. Press Ctrl-C again to exit at once.\n');
       stop.abort();
     },
-    () => process.exit(EXIT.interrupted),
+    () => {
+      if (isDetachable && follower?.hasStopped !== true)
+        terminal.err(
+          'The restore has NOT been stopped, and continues in the cluster. To stop it, run this command again and press Ctrl-C once.\n',
+        );
+      process.exit(EXIT.interrupted);
+    },
   );
   let follower: Follower | undefined;
   try {
@@ -221,7 +162,7 @@ async function host(
     : '';
   if (obstacle === null) {
     command.terminal.err(
-      `The Job ${jobName(request)} runs the restore, and continues if this command is lost. ${ATTACH}\n`,
+      `The Job ${jobName(request)} runs the restore in the cluster. ${ATTACH}\n`,
     );
     return true;
   }

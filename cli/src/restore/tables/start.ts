@@ -11,7 +11,7 @@ import {
   type TableRestoreJob,
 } from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
-import { isForbidden, type KubeObject, unless } from '@radondb/kube';
+import { isAlreadyExists, isForbidden, type KubeObject, unless } from '@radondb/kube';
 import { scratchName } from '@radondb/kube/clusters';
 import { JOBS, MYSQL_CLUSTERS, PODS } from '@radondb/kube/resources';
 import { messageOf, pause } from '@radondb/runtime';
@@ -30,6 +30,8 @@ import type { Prepared } from './prepare.ts';
 import { isReusable, removeLeftover } from './scratch.ts';
 
 const POD_WITHIN_MS = 120_000;
+/** Between its record and its first pod, a restore holds no lock. */
+export const STARTING_MS = POD_WITHIN_MS + 60_000;
 const LOOK_MS = 250;
 
 type Asked = Pick<Request, 'key' | 'dropsReplaced' | 'timeoutMs'> & {
@@ -80,9 +82,10 @@ async function obtainScratch(
 ): Promise<KubeObject> {
   const name = scratchName(origin);
   const found = await getIfExists(access, MYSQL_CLUSTERS, name);
-  if (watcher.isBlind && found?.metadata.annotations?.[IN_USE] === IN_SWAP)
+  const use = found?.metadata.annotations?.[IN_USE] ?? '';
+  if (watcher.isBlind && (use === IN_SWAP || Date.now() - Date.parse(use) < STARTING_MS))
     throw new NotDoneError(
-      `Another restore of tables has not finished its swap. Wait for it. Finishing it yourself requires ${watcher.whyInMemory}`,
+      `Another restore of tables is using ${name}. Wait for it. Following or finishing it requires ${watcher.whyInMemory}`,
     );
   const annotations = { [IN_USE]: new Date().toISOString() };
   if (
@@ -114,14 +117,19 @@ export async function startJob(
   const { access, terminal, watcher } = command;
   if (watcher.whyInMemory !== null) return `A Job requires ${watcher.whyInMemory}`;
   for (const verb of ['create', 'get', 'delete'])
-    if (!(await mayI(access, { group: 'batch', resource: 'jobs', verbs: [] }, verb)))
+    if (
+      !access.isBox &&
+      !(await mayI(access, { group: 'batch', resource: 'jobs', verbs: [] }, verb))
+    )
       return 'A Job requires permission to create, get and delete Jobs';
   const { id, cluster, scratch } = request;
   const create = async (): Promise<void> => {
     const { pod, addresses } = await untilPod(command, scratch.name, signal);
     const job = { id, cluster, scratch, ...(addresses && { addresses }) };
     const object = restoreJob(job, await getCluster(access, scratch.name), pod);
-    await access.client.create(JOBS, object, { ...access.call, fieldManager: FIELD_MANAGER });
+    await access.client
+      .create(JOBS, object, { ...access.call, fieldManager: FIELD_MANAGER })
+      .catch(unless(isAlreadyExists));
   };
   return await withProgress(terminal, () => `Waiting for the pod of ${scratch.name}`, create).then(
     () => null,
