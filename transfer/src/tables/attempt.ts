@@ -236,7 +236,7 @@ export class Attempt {
     const asks = this.#request.asks && (added.length > 0 || open !== undefined);
     const question = asks ? lines.length + added.length : undefined;
     await this.#save(linesOf('warning', added), { question });
-    if (!asks) return;
+    if (question === undefined) return;
     this.progress = () => 'Waiting for a confirmation';
     for (const endMs = performance.now() + DAY_MS; performance.now() < endMs; ) {
       const { value } = (await this.#turn.record.read('answer')).answer ?? {};

@@ -3,7 +3,7 @@ import type { MysqlCluster } from '@radondb/api';
 import { printable, quoteName } from '@radondb/mysql/sql';
 import { count, nameList } from '@radondb/runtime';
 import { NotDoneError } from '@radondb/runtime/command';
-import type { Request, State } from '@radondb/transfer/tables';
+import type { Found, Request, State } from '@radondb/transfer/tables';
 import type { Command } from './command.ts';
 import { Follower } from './follower.ts';
 import { isJobActive, STARTING_MS } from './start.ts';
@@ -34,33 +34,41 @@ export async function settleEarlier(
   cluster: MysqlCluster,
   key: string,
 ): Promise<Earlier> {
-  const { watcher, terminal } = command;
-  const found = await watcher.read('request', 'state', 'progress', 'staged', 'seen');
+  const found = await command.watcher.read('request', 'state', 'progress', 'staged', 'seen');
   if (found.request === undefined || found.state === undefined) return {};
   const [request, { value: state, ageMs }] = [found.request.value, found.state];
   // Otherwise, the record has come with a copy or a restore of the whole cluster.
   const isOwn = request.clusterId === cluster.status?.clusterId;
   const isSame = isOwn && request.key === key;
-  if (state.end !== undefined) {
-    const isSeen = found.seen !== undefined;
-    if (isSame && state.end.isStopped !== true)
-      return repeated(command, request, state, { ageMs, isSeen });
-    if (isSeen) return { id: request.id };
-  } else {
-    const hasHost = (await watcher.isBusy()) || (isOwn && (await isJobActive(command, request)));
-    const isStarting = isOwn && found.progress === undefined && ageMs < STARTING_MS;
-    const hasSwapped = found.staged !== undefined || state.done > 0;
-    if (isSame && (hasHost || isStarting || hasSwapped)) {
-      terminal.err(
-        `This restore ${hasHost ? 'is already running. Following' : 'was interrupted. Continuing'} it.\n`,
-      );
-      return { attachTo: request, needsHost: !hasHost };
-    }
-    if (hasHost || isStarting) throw new NotDoneError(describeRunning(request));
-  }
+  const isSeen = found.seen !== undefined;
+  if (isSame && state.end !== undefined && state.end.isStopped !== true)
+    return repeated(command, request, state, { ageMs, isSeen });
+  if (isSeen) return { id: request.id };
+  const unfinished = state.end ? null : await join(command, request, found, { isOwn, isSame });
+  if (unfinished !== null) return unfinished;
   requireWritable(cluster);
   await conclude(command, request);
   return { id: request.id };
+}
+
+/** Null if the restore has been abandoned and is not worth continuing. @throws NotDoneError */
+async function join(
+  command: Command,
+  request: Request,
+  { state, progress, staged }: Found,
+  { isOwn, isSame }: { readonly isOwn: boolean; readonly isSame: boolean },
+): Promise<Earlier | null> {
+  const hasHost =
+    (await command.watcher.isBusy()) || (isOwn && (await isJobActive(command, request)));
+  const isStarting = isOwn && progress === undefined && (state?.ageMs ?? 0) < STARTING_MS;
+  const hasSwapped = staged !== undefined || (state?.value.done ?? 0) > 0;
+  if (isSame && (hasHost || isStarting || hasSwapped)) {
+    const what = hasHost ? 'is already running. Following' : 'was interrupted. Continuing';
+    command.terminal.err(`This restore ${what} it.\n`);
+    return { attachTo: request, needsHost: !hasHost };
+  }
+  if (hasHost || isStarting) throw new NotDoneError(describeRunning(request));
+  return null;
 }
 
 function repeated(
