@@ -40,6 +40,7 @@ import { verifyCommand } from './commands/verify.ts';
 import { complete } from './completion/complete.ts';
 import type { Context } from './context.ts';
 import { EXIT, EXIT_CODES_HELP, ExitError, exitCodeOf } from './exit-codes.ts';
+import { refuseRepeatedOptions } from './repeated-options.ts';
 
 const LOCAL = 'Local clusters:';
 const OTHER = 'Other:';
@@ -113,6 +114,7 @@ export function createProgram(context: Context): Command {
     program.addCommand(command.addHelpText('after', EXIT_CODES_HELP));
   }
   for (const command of [program, ...program.commands.flatMap((it) => [it, ...it.commands])]) {
+    refuseRepeatedOptions(command);
     command.exitOverride().configureOutput({
       writeOut: (text) => terminal.out(text),
       writeErr: (text) => terminal.err(text),
