@@ -32,6 +32,7 @@ async function drill(
       if (plural === 'pods') return refusal(403, 'Forbidden');
       const { kind, metadata, spec } = JSON.parse(body);
       const created = object(kind, metadata.name, { spec }, metadata.labels);
+      Object.assign(created.metadata, { annotations: metadata.annotations });
       if (rejectsEnv && spec.pod?.env)
         return refusal(422, 'Invalid', 'spec.pod.env: needs containers');
       onCreate(created);
@@ -161,4 +162,33 @@ test('a missing Secret fails the step that needs it', async (t) => {
   const { out } = await drill(t, [], { spec, onCreate: (it) => created.push(it) });
   assert.match(out, /restore +failed.*Secret absent/);
   assert.deepEqual(created[0].spec.backup.encryption, { recipients });
+});
+
+test('the cleanup leaves a cluster that the user keeps, and --cleanup removes it', async (t) => {
+  const objects = [];
+  const onCreate = (it) => {
+    assert.equal(it.metadata.annotations['radondb.com/expires-after'], '24h');
+    assert.ok(Date.parse(it.metadata.annotations['radondb.com/in-use']) <= Date.now());
+    it.metadata.annotations['radondb.com/expires-after'] = 'never';
+    const status = { progress: { message: 'exceeded quota: team' } };
+    objects.push(it, object('Backup', 'b', { spec: { clusterRef: it.metadata }, status }));
+  };
+  const { out, err, writes } = await drill(t, objects, { onCreate });
+  assert.match(
+    err,
+    /deletes it 24h later.* myc shop-drill radondb.com\/expires-after=never --kube/,
+  );
+  assert.match(out, /cleanup +passed.*Kept shop-drill, because/);
+  assert.deepEqual(writes, ['POST mysqlclusters']);
+  const { code } = await drill(t, objects, { flags: ['--cleanup'] });
+  assert.deepEqual([code, objects], [0, []]);
+});
+
+test('--cleanup names the folder that an expired drill leaves', async (t) => {
+  const { code, out } = await drill(t, [], { spec: { backup }, flags: ['--cleanup'] });
+  assert.equal(code, 0);
+  assert.match(
+    out,
+    /nothing to remove\. A drill that has expired leaves a folder prod\/drill_ID\//,
+  );
 });

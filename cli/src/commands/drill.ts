@@ -12,7 +12,7 @@ export function drillCommand(context: Context): Command {
       )
       .argument('[name]', 'name of the cluster, if the file has several')
       .requiredOption('-f, --file <file>', 'manifest with a MysqlCluster; it is not applied')
-      .option('--cleanup', 'only remove what a killed drill has left')
+      .option('--cleanup', 'only remove what an earlier drill has left')
       .addOption(
         new Option('-o, --output <format>', 'output format')
           .choices(['table', 'json'])

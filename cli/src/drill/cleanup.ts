@@ -3,6 +3,8 @@ import {
   CLUSTER_LABEL,
   DRILL_LABEL,
   drillFolder,
+  EXPIRES_AFTER,
+  NEVER_EXPIRES,
   PROXY_OF_LABEL,
   recordOf,
   textOf,
@@ -36,7 +38,7 @@ export function clusterOf({ metadata: { labels = {} }, spec }: KubeObject): stri
 }
 
 /**
- * @param id null removes the clusters of any earlier drill with this manifest
+ * @param id null removes the clusters of any earlier drill with this manifest, even kept ones
  * @param folder the folder in the store, if this process has created a cluster that has one
  * @returns what to tell the user. @throws NotDoneError that says what is left
  */
@@ -48,6 +50,7 @@ export async function cleanUp(
 ): Promise<string> {
   const { access } = call;
   const removed: string[] = [];
+  const kept: string[] = [];
   const problems: string[] = [];
   const volumes = new Set<string>();
   for (const name of [plan.copy.name, plan.name]) {
@@ -61,7 +64,11 @@ export async function cleanUp(
         if (left) problems.push(leftInStore(left, `${name} was deleted before the cleanup.`));
       }
       const label = cluster?.metadata.labels?.[DRILL_LABEL];
-      if (cluster === null || label === undefined || label !== (id ?? label)) continue;
+      if (cluster === null || !isOfDrill(label, id)) continue;
+      if (isKept(cluster, id)) {
+        kept.unshift(name);
+        continue;
+      }
       for (const { spec } of await partsOf(access, CLAIMS, name))
         volumes.add(textOf(recordOf(spec)['volumeName']));
       problems.push(...(await removeCluster(call, cluster, label)));
@@ -72,11 +79,34 @@ export async function cleanUp(
   }
   const message = [
     ...(removed.length > 0 ? [`Removed ${removed.join(' and ')}.`] : []),
+    ...describeKept(kept),
     ...(await retained(access, volumes)),
     ...problems,
   ].join(' ');
   if (problems.length > 0) throw new NotDoneError(message);
-  return message || 'There is nothing to remove.';
+  return message || `There is nothing to remove.${afterExpiry(plan, id)}`;
+}
+
+function isOfDrill(label: string | undefined, id: string | null): label is string {
+  return label !== undefined && label === (id ?? label);
+}
+
+function isKept({ metadata }: KubeObject, id: string | null): boolean {
+  return id !== null && metadata.annotations?.[EXPIRES_AFTER] === NEVER_EXPIRES;
+}
+
+function describeKept(names: readonly string[]): readonly string[] {
+  if (names.length === 0) return [];
+  return [
+    `Kept ${names.join(' and ')}, because ${EXPIRES_AFTER} is ${NEVER_EXPIRES}. Repeat this command with --cleanup to remove what was kept.`,
+  ];
+}
+
+/** The operator does not empty the store, and only its Event has the ID of an expired drill. */
+function afterExpiry({ spec, id }: Plan, own: string | null): string {
+  if (own !== null || spec.backup === undefined) return '';
+  const folder = storePathOf(spec.backup.store).replace(drillFolder(id), drillFolder('ID'));
+  return ` A drill that has expired leaves a folder ${folder}/ in the backup store. Delete it unless a MysqlCluster has that ID in its label ${DRILL_LABEL}.`;
 }
 
 /** A Backup has no owner, so it outlives a cluster that was deleted by hand. @returns its folder */
@@ -89,7 +119,7 @@ async function removeBackups(
   let folder: string | undefined;
   for (const backup of await partsOf(access, BACKUPS, name)) {
     const label = backup.metadata.labels?.[DRILL_LABEL];
-    if (label === undefined || label !== (id ?? label)) continue;
+    if (!isOfDrill(label, id)) continue;
     await remove(access, BACKUPS, backup);
     removed.push(`the Backup ${backup.metadata.name}`);
     folder = storePathOf(recordOf(recordOf(backup['status'])['store'])) || drillFolder(label);

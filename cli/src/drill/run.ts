@@ -1,7 +1,7 @@
 /** `radondb drill`, from the manifest to the exit code. */
 import { randomBytes } from 'node:crypto';
 import type { DrillLoad } from '@radondb/api';
-import { localName } from '@radondb/api';
+import { EXPIRES_AFTER, localName, NEVER_EXPIRES, SCRATCH_LIFETIME } from '@radondb/api';
 import { type Context, layoutOf } from '../context.ts';
 import { EXIT, ExitError, NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -11,6 +11,7 @@ import { readLogin } from '../login.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 import { cleanUp } from './cleanup.ts';
 import { Drill, record } from './drill.ts';
+import { keepInUse } from './in-use.ts';
 import { readOrigin } from './manifest.ts';
 import { requireFreeNames, requireRights, withoutMissing } from './preflight.ts';
 import { requireRoom, watchingQuota } from './quota.ts';
@@ -20,6 +21,7 @@ import { type Plan, planDrill } from './spec.ts';
 
 /** A short `--timeout` must not cut the cleanup short. */
 const LEAST_CLEANUP_MS = 300_000;
+const EXPIRES = `an operator of 0.5.0 or later deletes it ${SCRATCH_LIFETIME}`;
 
 export interface DrillOptions extends KubeOptions {
   readonly file: string;
@@ -43,6 +45,7 @@ export async function runDrill(
     const drill = options.cleanup
       ? null
       : await prepare(context, options, interruptible(access, stop.signal), plan);
+    using _inUse = drill && keepInUse(access, plan);
     const release = onStopSignals(
       () => {
         terminal.err(
@@ -51,7 +54,9 @@ export async function runDrill(
         stop.abort();
       },
       () => {
-        terminal.err(`To remove ${plan.name}, repeat this command with --cleanup.\n`);
+        terminal.err(
+          `To remove ${plan.name}, repeat this command with --cleanup.${drill ? ` Otherwise, ${EXPIRES} from now.` : ''}\n`,
+        );
         process.exit(EXIT.interrupted);
       },
     );
@@ -98,6 +103,9 @@ async function prepare(
   }
   const why = plan.spec.backup ? null : (missing['backup'] ?? 'The manifest has no spec.backup.');
   terminal.err(`Creating the scratch cluster ${plan.name} in namespace ${namespace}.\n`);
+  terminal.err(
+    `If this command is killed, ${EXPIRES} later. To keep it, run: kubectl annotate --overwrite myc ${plan.name} ${EXPIRES_AFTER}=${NEVER_EXPIRES}${access.kubectlPlace}\n`,
+  );
   if (plan.notCopied.length > 0) terminal.err(`Not copied: ${plan.notCopied.join(', ')}.\n`);
   if (why !== null) terminal.err(`The backup and the restore cannot run. ${why}\n`);
   const address = async (): Promise<NonNullable<DrillLoad['address']>> => {

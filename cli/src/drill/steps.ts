@@ -1,6 +1,14 @@
 /** What the drill does to the scratch cluster while the writer runs. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DRILL_LABEL, type DrillLoad, type MysqlCluster, recordOf } from '@radondb/api';
+import {
+  DRILL_LABEL,
+  type DrillLoad,
+  EXPIRES_AFTER,
+  IN_USE,
+  type MysqlCluster,
+  recordOf,
+  SCRATCH_LIFETIME,
+} from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
 import { PODS } from '@radondb/kube/resources';
 import { createBackup } from '../backup/actions.ts';
@@ -98,10 +106,11 @@ export async function createScratch(
   { name, spec }: Plan['copy'],
 ): Promise<void> {
   const labels = { [SCRATCH_LABEL]: plan.origin, [DRILL_LABEL]: plan.id };
+  const annotations = { [EXPIRES_AFTER]: SCRATCH_LIFETIME, [IN_USE]: new Date().toISOString() };
   access.call.signal.throwIfAborted();
   // A request that Ctrl-C cuts off could create the cluster after the cleanup.
   const call = { ...access.call, signal: new AbortController().signal };
-  await createCluster({ ...access, call }, { name, labels }, spec);
+  await createCluster({ ...access, call }, { name, labels, annotations }, spec);
 }
 
 async function measure({ call }: Stage): Promise<void> {

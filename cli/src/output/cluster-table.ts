@@ -3,6 +3,7 @@ import { isMigrating, isSiteCondition, needsAttention } from '@radondb/api/statu
 import type { ClusterView, MemberView } from '@radondb/box';
 import type { Terminal } from '../terminal.ts';
 import { binlogLines } from './binlog-lines.ts';
+import { expiryLineOf } from './expiry-line.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
 import { latencyLines } from './latency-lines.ts';
 import { cutOverWarnings, migrationSummary } from './migration-lines.ts';
@@ -55,6 +56,7 @@ export function clusterLines(
     ...notes(view, terminal),
     ...(isRunning ? siteSummary(cluster, terminal) : []),
     ...(isRunning ? migrationSummary(cluster.status?.migration) : []),
+    ...expiryLineOf(cluster, terminal),
     ...countdownOf(cluster, terminal),
     ...(isRunning ? failoverEstimateOf(cluster, terminal) : []),
     ...(isRunning ? latencyLines(cluster, terminal) : []),

@@ -5,6 +5,7 @@ import { isTrue } from '@radondb/api';
 import { printable } from '@radondb/api/logs';
 import { binlogLines } from '../output/binlog-lines.ts';
 import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from '../output/cluster-table.ts';
+import { expiryLineOf } from '../output/expiry-line.ts';
 import { failoverEstimateOf } from '../output/failover-estimate.ts';
 import { latencyLines } from '../output/latency-lines.ts';
 import { migrationSummary } from '../output/migration-lines.ts';
@@ -43,6 +44,7 @@ export function kubeClusterLines(
     ...siteSummary(cluster, terminal).slice(0, 1),
     ...migrationSummary(cluster.status?.migration),
     ...whyLines(cluster, complaints, terminal),
+    ...expiryLineOf(cluster, terminal),
     ...operationLines(cluster, terminal),
     ...failoverEstimateOf(cluster, terminal),
     ...latencyLines(cluster, terminal),

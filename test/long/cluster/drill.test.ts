@@ -149,7 +149,7 @@ describe('a local drill', () => {
     await nothingIsLeft();
   });
 
-  it('removes what a killed drill has left only on request', async (t) => {
+  it('removes what a killed drill has left on request', async (t) => {
     const file = manifest('shop', { replicas: 1 });
     const drill = start(t, file);
     await drill.reaches('throughput');

@@ -99,6 +99,8 @@ export const EVENT_REASONS = Object.freeze({
   readerKept: 'ReaderKept',
   readerRemoved: 'ReaderRemoved',
   readerLimitReached: 'ReaderLimitReached',
+  /** The scratch cluster of a table restore or a drill was deleted: the note says what is left. */
+  scratchExpired: 'ScratchExpired',
 });
 export type EventReason = (typeof EVENT_REASONS)[keyof typeof EVENT_REASONS];
 

@@ -25,6 +25,7 @@ import { type ObserveDeps, observe } from './observe.ts';
 import { storeOperations } from './operations/carry-out.ts';
 import { inheritedRefusals } from './operations/inherited.ts';
 import { fleetRequeueMs, planMysqlCluster } from './plan.ts';
+import { ScratchExpiry } from './scratch-expiry.ts';
 import { SwitchoverBackoff } from './switchover-backoff.ts';
 
 /** The status has a different field manager than the child objects. */
@@ -71,6 +72,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
   const admittedOf = new Map<string, Map<string, Admitted>>();
   const backoff = new SwitchoverBackoff(deps.random ?? Math.random);
   const disconnections = new DisconnectionEvents();
+  const expiry = new ScratchExpiry(deps);
   return async (key, { signal }) => {
     const cluster = deps.read(MYSQL_CLUSTERS, nameOfKey(key));
     if (cluster === undefined) {
@@ -78,10 +80,11 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       admittedOf.delete(key);
       backoff.forget(key);
       disconnections.forget(key);
+      expiry.forget(key);
       deps.accounts?.forget(key);
       return { outcome: 'gone' };
     }
-    const early = await beforePlanning(deps, cluster, signal);
+    const early = await beforePlanning(deps, expiry, cluster, signal);
     if (early !== null) return early;
     const known = [...(admittedOf.get(key) ?? [])];
     const admitted = new Map(known.filter(([, it]) => deps.now() < it.untilMs));
@@ -137,11 +140,14 @@ async function withAccounts(
 /** @returns null if the reconcile continues */
 async function beforePlanning(
   deps: MysqlClusterDeps,
+  expiry: ScratchExpiry,
   cluster: KubeObject,
   signal: AbortSignal,
 ): Promise<ReconcileResult | null> {
   // Kubernetes deletes the owned objects. There is no finalizer that could block the deletion.
   if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
+  if (await expiry.deleteIfExpired(cluster, signal))
+    return { outcome: 'expired', requeueAfterMs: SOON_MS };
   const refusals = inheritedRefusals(cluster, deps.now());
   if (refusals.length > 0) {
     await storeOperations(deps, cluster, refusals, signal);
