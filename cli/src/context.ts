@@ -27,7 +27,7 @@ export function layoutOf(context: Context, options: DataOption): BoxLayout {
  * What a line that is pasted into another terminal needs to find the same data folder: nothing for
  * the default one. RADONDB_DATA may not be set there.
  */
-export function dataArgument(context: Context, layout: BoxLayout): string {
+export function dataArgument(context: Pick<Context, 'env'>, layout: BoxLayout): string {
   if (layout.root === boxLayout(defaultDataFolder(context.env)).root) return '';
   return ` --data ${quote(layout.root)}`;
 }

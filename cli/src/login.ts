@@ -8,7 +8,8 @@ import {
   readCredentials,
   readLocalState,
 } from '@radondb/box';
-import { commandName, LOOPBACK, NotFoundError } from '@radondb/runtime/command';
+import { LOOPBACK, NotFoundError } from '@radondb/runtime/command';
+import { upCommandFor } from './running-box.ts';
 
 /** How the application account of a cluster logs in. @throws NotFoundError when there is no such cluster. */
 export async function readLogin(
@@ -20,13 +21,15 @@ export async function readLogin(
   const original = await originalOf(layout.root);
   if (original !== null)
     throw new NotFoundError(
-      `${layout.root} is a copy of ${original}, and gets its own ports when you start it with "${commandName()} up"`,
+      `${layout.root} is a copy of ${original}, and gets its own ports when you start it with "${upCommandFor(layout)}"`,
     );
   const files = clusterLayout(layout, name);
   const state = await readLocalState(files.stateFile);
   const credentials = await readCredentials(files.credentialsFile);
   if (state === null || credentials === null) {
-    throw new NotFoundError(`The cluster ${name} has not been started yet: ${commandName()} up`);
+    throw new NotFoundError(
+      `The cluster ${name} has not been started yet: ${upCommandFor(layout)}`,
+    );
   }
   return {
     ...credentials,

@@ -182,7 +182,9 @@ function unreachable(
     point.kind === 'time'
       ? `The archive does not reach ${formatTimeUs(point.unixUs)}`
       : `The archive does not contain ${'gtid' in point ? point.gtid : ''}`;
-  const advice = 'omit the target to restore everything that is archived';
+  // Without a target, a restore that names its backup replays nothing.
+  const advice =
+    'to restore everything that is archived, replace the target with --to-end (to.end: archive)';
   return new RestoreError('TargetUnreachable', `${problem}. ${last}; ${advice}`);
 }
 
@@ -196,7 +198,7 @@ function leftOut(backup: BackupManifest, { reached }: Chain, until: string): rea
   const count = countGtids(reached) - countGtids(parseGtidSet(backup.gtids));
   if (count === 0) return [];
   return [
-    `Backup ${backup.id} is restored without a replay, which leaves out ${count} archived transaction(s) up to ${until}. To include them, give that time as the target, or set to.end to archive`,
+    `Backup ${backup.id} is restored without a replay, which leaves out ${count} archived transaction(s) up to ${until}. To include them, give that time as the target, or use --to-end (to.end: archive)`,
   ];
 }
 

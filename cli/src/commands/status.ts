@@ -19,6 +19,7 @@ import { requireCluster } from '../login.ts';
 import { clusterLines } from '../output/cluster-table.ts';
 import { createScreen } from '../output/screen.ts';
 import { objectOf, parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
+import { upCommandFor } from '../running-box.ts';
 import type { Terminal } from '../terminal.ts';
 import { toYaml } from '../yaml-documents.ts';
 import { type KubeStatusOptions, kubeStatus } from './kube-status.ts';
@@ -59,11 +60,11 @@ async function showOnce(
   const last = await lastViews(layout, name);
   if (last.length === 0) {
     throw new NotFoundError(
-      `Nothing is running on ${layout.root}: start it with "${commandName()} up"`,
+      `Nothing is running on ${layout.root}: start it with "${upCommandFor(layout)}"`,
     );
   }
   terminal.err(
-    `Nothing is running on ${layout.root}: start it with "${commandName()} up". Last known status:\n`,
+    `Nothing is running on ${layout.root}: start it with "${upCommandFor(layout)}". Last known status:\n`,
   );
   terminal.out(render(last, format, terminal, false));
   throw new ExitError(EXIT.notFound);

@@ -9,6 +9,7 @@ import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { mergePatch } from '../kube/field-manager.ts';
 import { listAll } from '../kube/list-all.ts';
+import { forHere } from './advice.ts';
 import { createRestoring } from './create.ts';
 import { type Call, follow } from './follow.ts';
 
@@ -63,7 +64,7 @@ async function untilSettled(call: Call, name: string): Promise<string> {
     (it) => conditionOf(it, 'Reconciling')?.status === 'False',
   );
   const ready = conditionOf(restore, 'Ready');
-  const message = `${name}: ${ready?.message}`;
+  const message = forHere(`${name}: ${ready?.message}`, call.access, restore.spec.from);
   if (ready?.status !== 'True') throw new NotDoneError(message);
   return message.replace(/ Set spec\.outcome .*/, '');
 }

@@ -9,6 +9,7 @@ import { NotDoneError } from '../exit-codes.ts';
 import { getIfExists } from '../kube/agent.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
+import { forHere } from './advice.ts';
 import { type Copy, copyOf, type NewCluster } from './copy-spec.ts';
 import { createRestoring } from './create.ts';
 import { type Call, follow } from './follow.ts';
@@ -29,7 +30,10 @@ export async function restoreInto(
 ): Promise<string> {
   const { access } = call;
   await createCluster(access, { name }, spec);
-  const advice = `Correct spec.bootstrap.restore, or delete the cluster: kubectl edit myc ${name}${access.kubectlPlace}`;
+  const advice = [
+    `To correct spec.bootstrap.restore, run: kubectl edit myc ${name}${access.kubectlPlace}`,
+    `The cluster ${name} remains until you delete it. To repeat this command with other options, also choose another name for --into.`,
+  ].join('\n');
   const { message } = await untilRestored(call, name, advice);
   return `${name}: ${message}\nConnect with: ${access.command} mysql ${name}${access.place}`;
 }
@@ -75,5 +79,6 @@ export async function untilRestored(
   const { restore } = cluster.status ?? {};
   if (restore?.phase === 'Restored' && !isTrue(cluster, 'Stalled')) return restore;
   const why = (isTrue(cluster, 'Stalled') ? conditionOf(cluster, 'Stalled') : restore)?.message;
-  throw new NotDoneError(`${name}: ${why}\n${advice}`);
+  const problem = forHere(`${name}: ${why}`, call.access, cluster.spec.bootstrap?.restore?.from);
+  throw new NotDoneError(`${problem}\n${advice}`);
 }

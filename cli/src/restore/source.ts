@@ -25,6 +25,7 @@ import { agentOf, getIfExists, withAgent } from '../kube/agent.ts';
 import { asCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { explainKubeError } from '../kube/explain-error.ts';
+import { forHere } from './advice.ts';
 
 const ANSWER_MS = 30 * 60_000;
 
@@ -71,7 +72,8 @@ export async function findSource(
   };
   const target = { metadata: { name, namespace: access.namespace }, spec: {} };
   const resolved = resolveSource(from, target, (it) => (it === BACKUPS ? object : cluster));
-  if (resolved instanceof SourceError) throw new NotDoneError(resolved.message);
+  if (resolved instanceof SourceError)
+    throw new NotDoneError(forHere(resolved.message, access, from));
   if (resolved.name !== name) throw new NotDoneError(`Backup ${backup} is of ${resolved.name}`);
   return { access, cluster: cluster ? asCluster(cluster) : null, from, resolved, localFolder };
 }
@@ -97,14 +99,17 @@ export async function planOf(
   // The plan itself needs no right to list Backups.
   const backups = await listBackups(source.access).catch(() => []);
   const others = describeOtherStores(resolved, to, { cluster, backups }, source.access);
-  const answer = await ask(source, {
+  const here = (text: string): string => forHere(text, source.access, source.from);
+  const given = await ask(source, {
     agent: (members, target, it, call) =>
       members.planRestore(target, { source: it, ...query }, call),
     local: ({ inspectPlan }, it, access) => inspectPlan({ source: it, ...query }, access),
   }).catch((error: unknown) => {
-    if (others !== '' && error instanceof Error) error.message += `. ${others.slice(0, -1)}`;
+    if (error instanceof Error)
+      error.message = `${here(error.message)}${others && `. ${others.slice(0, -1)}`}`;
     throw error;
   });
+  const answer = { ...given, ...(given.warnings && { warnings: given.warnings.map(here) }) };
   const mayEndEarly = others !== '' && to.end === 'archive';
   const plan = mayEndEarly ? { ...answer, warnings: [others, ...(answer.warnings ?? [])] } : answer;
   if (!hasForeignHistory(source.cluster?.status)) return plan;

@@ -5,15 +5,18 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { releasedRoot } from '../../compatibility/released.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { firstCommand, paste } from '../../support/printed-command.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;
 const FIRST = ['a2', 'a3', 'a4', 'a5', 'a6', 'a7', 'a8', 'a9'];
 
-/** The arguments of each command that a message quotes. */
+/** The arguments of each command that a message quotes, without those that say where to run it. */
 const commandsIn = (text: string) =>
-  [...text.matchAll(/"kubectl radondb (.*?)"/gs)].map((it) => it[1].split(/\s+/));
+  [...text.matchAll(/"(?:kubectl )?radondb (.*?)"/gs)].map((it) =>
+    it[1].replace(/ (-n|--data) \S+/, '').split(/\s+/),
+  );
 
 /** The store has `base` and `FIRST`, and the cluster has `base`, `b1` and `b2`. */
 async function rolledBack(t, main?: string) {
@@ -28,9 +31,10 @@ async function rolledBack(t, main?: string) {
       reason,
       async () => (await demo.status()).conditions.find((it) => it.reason === reason)?.message,
     );
-  const restored = async (args) => {
+  const restored = async (args, printed?: string) => {
     const name = args[args.indexOf('--into') + 1];
-    t.diagnostic(await demo.ok(...args));
+    const { code, err } = await (printed ? paste(printed, demo.folder) : demo.run(...args));
+    assert.equal(code, 0, err);
     const rows = await demo.ok('mysql', name, '--', '-Ne', 'SELECT id FROM t ORDER BY id');
     return rows.trim().split('\n');
   };
@@ -62,7 +66,8 @@ test('both histories stay apart, and the printed commands restore them', { skip 
   const refusal = await demo.run('restore', 'demo', '--into', 'copy');
   const [ofStore, again] = commandsIn(refusal.err);
   assert.deepEqual([refusal.code, again], [1, separate], refusal.err);
-  assert.match(await demo.ok(...ofStore, '--dry-run'), /history that demo does not continue/);
+  const dryRun = await paste(`${firstCommand(refusal.err)} --dry-run`, demo.folder);
+  assert.match(dryRun.out, /history that demo does not continue/, dryRun.err);
 
   await demo.ok(...separate);
   const later = await messageOf('TimelineReplaced');
@@ -102,6 +107,6 @@ test('a store in which 0.4.0 has backed up both histories restores each', { skip
   assert.equal(code, 1, err);
   t.diagnostic(err);
   const [first, second] = commandsIn(err);
-  assert.deepEqual(await restored(first), [...FIRST, 'base']);
+  assert.deepEqual(await restored(first, firstCommand(err)), [...FIRST, 'base']);
   assert.deepEqual(await restored(second), ['b1', 'b2', 'base']);
 });
