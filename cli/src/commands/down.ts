@@ -10,10 +10,11 @@ import {
   isDataFolder,
   waitForEnd,
 } from '@radondb/box';
-import { BoxFailedError, commandName } from '@radondb/runtime/command';
+import { BoxFailedError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
+import { upCommandFor } from '../running-box.ts';
 import { archiveWarnings } from '../up/archive-warnings.ts';
 
 /** For a runtime that does not answer. One that answers ends its members when they make no progress. */
@@ -50,7 +51,9 @@ async function down(context: Context, layout: BoxLayout, options: Options): Prom
   else terminal.out('Nothing was running.\n');
   for (const warning of await archiveWarnings(layout)) terminal.err(`${warning}\n`);
   if (options.delete !== true) {
-    terminal.out(`The data is kept in ${layout.root}: "${commandName()} up" starts it again.\n`);
+    terminal.out(
+      `The data is kept in ${layout.root}: "${upCommandFor(layout)}" starts it again.\n`,
+    );
     return;
   }
   await deleteFolder(layout.root);

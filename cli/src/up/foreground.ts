@@ -1,8 +1,8 @@
 import type { Manifest, MysqlCluster } from '@radondb/api';
 import { type Box, type BoxLayout, reasonsNotReady, startBox } from '@radondb/box';
-import { commandName } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
+import { upCommandFor } from '../running-box.ts';
 import { archiveWarnings } from './archive-warnings.ts';
 import { createFailureMemory } from './failure-memory.ts';
 import { mysqldErrors } from './mysqld-errors.ts';
@@ -89,7 +89,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     await stopped;
     await box.stop();
     for (const warning of await archiveWarnings(layout)) reporter.note(warning);
-    reporter.note(`Stopped. The data is kept: "${commandName()} up" starts it again.`);
+    reporter.note(`Stopped. The data is kept: "${upCommandFor(layout)}" starts it again.`);
     return isReady ? EXIT.ok : EXIT.interrupted;
   } catch (error) {
     if (abort.signal.aborted) return EXIT.interrupted;
