@@ -38,7 +38,8 @@ describe('scratch clusters on a local cluster', () => {
       ['live-scratch', 'swap'],
     ]) {
       const annotations = { 'radondb.com/expires-after': '2s', 'radondb.com/in-use': use };
-      await kubectl(`create -f ${manifest({ name, labels, annotations }, spec)}`);
+      const replicas = use === 'swap' ? 1 : 0;
+      await kubectl(`create -f ${manifest({ name, labels, annotations }, { ...spec, replicas })}`);
     }
     await demo.eventually('the account of the Job exists', async () =>
       (await kubectl('get sa -o name')).includes('live-scratch.tables'),
