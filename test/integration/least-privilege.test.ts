@@ -8,6 +8,8 @@ import { applyDefaults } from '@radondb/api';
 import { parseAllDocuments } from 'yaml';
 import { firstMembers, modelOf } from '../../controller/src/kinds/cluster/resources/model-of.ts';
 import { desiredObjects } from '../../controller/src/kinds/cluster/resources/objects.ts';
+import { tableRestoreAccess } from '../../controller/src/kinds/cluster/resources/table-restore.ts';
+import { aModel } from '../../controller/test/desired/a-model.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
@@ -30,6 +32,7 @@ const ALLOWED: readonly {
       'get,list,patch,watch mysqldatabases.radondb.com',
       'get,list,patch,watch mysqlusers.radondb.com',
       'get,list,watch mysqlclusters.radondb.com',
+      'delete,patch mysqlclusters.radondb.com',
       'get,list,patch,watch backups.radondb.com',
       'create,delete backups.radondb.com',
       'get,list,watch backupschedules.radondb.com',
@@ -216,6 +219,19 @@ describe('least privilege on a real kube-apiserver', { skip: await whyNoControlP
       const [elsewhere] = ALLOWED;
       const rights = await beyondEverybody('radondb-controller', OPERATOR, OPERATOR);
       assert.deepEqual(rights, [...(elsewhere?.rights ?? []), ...LEASE].toSorted());
+    });
+
+    it('radondb-controller can grant the Job of a table restore its rights', async () => {
+      const labels = { 'radondb.com/scratch-of': 'demo' };
+      const objects = tableRestoreAccess(aModel({}, {}, { name: 'demo-scratch', labels }));
+      await admin(
+        ['create', '-f', '-', `--as=system:serviceaccount:${OPERATOR}:radondb-controller`],
+        objects.map(({ object }) => JSON.stringify(object)).join('\n'),
+      );
+      assert.deepEqual(await beyondEverybody('demo-scratch.tables', 'shop', 'shop'), [
+        'delete,get,patch mysqlclusters.radondb.com demo-scratch',
+        'get mysqlclusters.radondb.com demo',
+      ]);
     });
 
     it('no role of the operator has a wildcard, escalates, binds or impersonates', () => {
