@@ -31,6 +31,7 @@ describe('the advice of radondb restore', () => {
     await kubectl('delete', 'pvc', `data-${name}-0`, '--ignore-not-found');
   };
   let [backup, gtid, timeline] = ['', '', ''];
+  let running: Promise<string> | undefined;
 
   before(async () => {
     mkdirSync(PATH);
@@ -41,7 +42,22 @@ describe('the advice of radondb restore', () => {
     backup = /demo-\S+/.exec(await demo.ok('backup', 'list'))[0];
     timeline = (await demo.status()).clusterId;
   });
-  after(() => demo.close());
+  after(() => Promise.all([demo.close(), running]));
+
+  it('starts this data folder if nothing runs there', async () => {
+    await demo.ok('down');
+    const err = await refused('--dry-run');
+    assert.ok(firstCommand(err).includes(demo.data), err);
+    // It stays in the foreground, and serves the other tests.
+    running = follow(err, { RADONDB_LOCAL_BACKUPS: 'manual' });
+    const isUp = async (): Promise<boolean> => {
+      const { code, out } = await demo.inProcess('status');
+      return code === 0 && /^demo +Ready/.test(out);
+    };
+    await Promise.race([running, demo.eventually('the cluster is ready', isUp, 300_000)]);
+    assert.match(await restore('--dry-run'), /^Backup: /m);
+    assert.equal(await tablesOf('demo'), 't\nu\n');
+  });
 
   it('names times that can be restored', async () => {
     for (const year of [2001, 2099]) {
@@ -71,19 +87,6 @@ describe('the advice of radondb restore', () => {
       await restore(`${line} ${option}`);
       assert.equal(await tablesOf('demo'), then);
     }
-  });
-
-  it('starts this data folder if nothing runs there', async () => {
-    await demo.ok('down');
-    const err = await refused('--dry-run');
-    assert.ok(firstCommand(err).includes(demo.data), err);
-    const running = follow(err);
-    const isUp = async () => (await demo.inProcess('mysql', 'demo', '--', '-e', 'DO 1')).code === 0;
-    await demo.eventually('the cluster serves', isUp, 300_000);
-    assert.match(await restore('--dry-run'), /^Backup: /m);
-    await demo.ok('down');
-    await running;
-    await demo.ok('up', '--detach', '--timeout', '200s');
   });
 
   it('corrects a new cluster whose restore has failed', async () => {
