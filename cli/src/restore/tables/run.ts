@@ -18,6 +18,7 @@ import { EXIT, ExitError, NotDoneError } from '../../exit-codes.ts';
 import { getIfExists } from '../../kube/agent.ts';
 import { asCluster, getCluster } from '../../kube/clusters.ts';
 import { onStopSignals } from '../../up/stop-signals.ts';
+import { forHere } from '../advice.ts';
 import type { Call } from '../follow.ts';
 import type { Command } from './command.ts';
 import { type Earlier, requireWritable, settleEarlier } from './earlier.ts';
@@ -174,8 +175,8 @@ async function host(
   return false;
 }
 
-function print({ terminal, warn }: Command, { kind, text }: Line): void {
-  if (kind === 'warning') warn(text);
+function print({ access, terminal, warn }: Command, { kind, text }: Line): void {
+  if (kind === 'warning') warn(forHere(text, access));
   else terminal[kind === 'result' ? 'out' : 'err'](`${printable(text)}\n`);
 }
 
@@ -189,7 +190,10 @@ async function conclude(
   await disposeOfScratch(command, request, end.keepsScratch ? retry : undefined);
   if (end.isStopped === true) throw new ExitError(EXIT.interrupted);
   if (end.failure === undefined) return;
-  const message = end.failure.message.split('\n').map(printable).join('\n');
+  const message = forHere(end.failure.message, command.access)
+    .split('\n')
+    .map(printable)
+    .join('\n');
   throw end.failure.code === 'not-found' ? new NotFoundError(message) : new NotDoneError(message);
 }
 
