@@ -89,7 +89,12 @@ function interleavings(types) {
 /** The statements of the steps, and the rows in which another writer overwrites the release. */
 function modelOf(steps) {
   const [existing, conflicts, written] = [new Set([0, 1, 2, 3, 4, 5]), new Set(), new Set()];
+  /** The rows that the release has created, and whose key nobody else has used since. */
+  const created = new Set();
   const statements = steps.map(({ isRelease, id, group, chance, values }, index) => {
+    const isFirst = ![...written].some((it) => it.startsWith(`${id}.`));
+    if (!existing.has(id) && isRelease && isFirst) created.add(id);
+    if (!existing.has(id) && !isRelease) created.delete(id);
     const set = `n${group} = ${index + 1}, c${group} = ${values[group]}`;
     const isUpdate = existing.has(id) && chance !== 5;
     for (const cell of (isUpdate ? [group] : [0, 1, 2, 3]).map((it) => `${id}.${it}`)) {
@@ -101,7 +106,8 @@ function modelOf(steps) {
     existing.add(id);
     return { isRelease, sql: `REPLACE INTO t SET id = ${id}, ${set}` };
   });
-  return { statements, conflicts: [...conflicts] };
+  const gone = [...created].filter((id) => !existing.has(id));
+  return { statements, conflicts: [...conflicts].filter((id) => !gone.includes(id)), gone };
 }
 
 /** It shares no comparison with the undo. */
@@ -248,8 +254,10 @@ for (const series of ['8.4', '9.7'] as const) {
       let skipped = 0;
       const arbitrary = interleavings([...TYPES, ['JSON', TYPED_JSON]]);
       for (const scenario of fc.sample(arbitrary, { seed, numRuns: RUNS, unbiased: true })) {
-        const { statements, conflicts } = modelOf(scenario.steps);
-        const canRevert = scenario.steps.some((it) => it.isRelease && !conflicts.includes(it.id));
+        const { statements, conflicts, gone } = modelOf(scenario.steps);
+        const canRevert =
+          conflicts.length === 0 ||
+          scenario.steps.some((it) => it.isRelease && ![...conflicts, ...gone].includes(it.id));
         await empty();
         await server.run(
           `SET sql_mode = 'ALLOW_INVALID_DATES', binlog_transaction_compression = ${scenario.isCompressed}`,

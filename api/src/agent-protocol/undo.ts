@@ -15,12 +15,22 @@ export const UNDO_NEEDS_ARCHIVE =
 
 const nameSchema = Type.Object({ schema: text, name: text });
 
+export const UNDO_KINDS = ['delete', 'update', 'insert'] as const;
+
 /** The transactions that meet all the conditions. It needs `gtids`, or `table` and `period`. */
 const selectionSchema = Type.Object({
   gtids: Type.Optional(text),
-  table: Type.Optional(nameSchema),
-  /** The transaction has updated this column of `table`. */
-  column: Type.Optional(text),
+  /**
+   * Any of these tables. Agents of 0.4.0 reject a list, but would ignore `kinds` and `onlySelected`.
+   * A request with those therefore has a list, even an empty one.
+   */
+  table: Type.Optional(Type.Union([nameSchema, Type.Array(nameSchema)])),
+  /** The transaction has updated any of these columns of `table`. */
+  column: Type.Optional(Type.Union([text, Type.Array(text, { minItems: 1 })])),
+  /** Only row changes of these kinds select a transaction, and only they are reverted. */
+  kinds: Type.Optional(Type.Array(Type.Enum(UNDO_KINDS, { type: 'string' }), { minItems: 1 })),
+  /** Changes outside `table` and `column` are not reverted. */
+  onlySelected: Type.Optional(Type.Boolean()),
   /** Commit times in Unix microseconds. Both are included. */
   period: Type.Optional(Type.Object({ sinceUs: count, untilUs: count })),
   /** The number of transactions in the plan that the user has confirmed. */
@@ -62,6 +72,20 @@ const tableSchema = Type.Object({
   conflicts: count,
   /** From after the transaction to now. */
   conflictSamples: Type.Array(sampleSchema),
+  /** How many rows have a conflict in each column, the most frequent first. */
+  conflictColumns: Type.Optional(Type.Array(Type.Object({ name: text, rows: count }))),
+  /** The rows that the undo changes. `columns` has neither generated nor automatic ones. */
+  effects: Type.Optional(
+    Type.Object({ deletes: count, updates: count, inserts: count, columns: Type.Array(text) }),
+  ),
+});
+
+/** What to change in a request so that it gets further. If it is empty, the same request can. */
+const retrySchema = Type.Object({
+  gtids: Type.Optional(text),
+  sinceUs: Type.Optional(count),
+  untilUs: Type.Optional(count),
+  options: Type.Optional(optionsSchema),
 });
 
 const resultSchema = Type.Object({
@@ -73,15 +97,23 @@ const resultSchema = Type.Object({
   /** The selected transactions, without those that were already undone. */
   transactions: Type.Optional(Type.Object({ count, first: text, last: text, lastTime: text })),
   alreadyUndone: Type.Optional(count),
-  /** How many of the transactions that were already undone belong to an undo that skipped rows. */
+  /** How many of those belong to an undo of 0.4.0 that skipped rows, which no undo can finish. */
   partlyUndone: Type.Optional(count),
+  /** How many of the selected transactions an earlier undo has reverted in part. */
+  resumed: Type.Optional(count),
+  /** The tables in which the selected transactions have changes that the undo leaves out. */
+  leftOut: Type.Optional(Type.Array(nameSchema)),
   tables: Type.Array(tableSchema),
   /**
    * The tables, at any depth, in which cascades may have changed rows that are not in the binlog.
    */
   cascadedTo: Type.Optional(Type.Array(nameSchema)),
-  /** With `conflict` and `refused`. */
+  /** Why nothing was changed although rows are still wrong. */
   cause: Type.Optional(text),
+  /** After a refusal, or to revert rows that were skipped. */
+  retry: Type.Optional(retrySchema),
+  /** The GTID before which a restore must stop, if that is not the first selected transaction. */
+  restoreBefore: Type.Optional(text),
   /** The side tables, or with `refused`, the tables and databases that a restore can bring back. */
   objects: Type.Optional(Type.Array(Type.Object({ schema: text, name: Type.Optional(text) }))),
 });
@@ -91,6 +123,8 @@ const answerSchema = Type.Object({ progress: text, result: Type.Optional(resultS
 export type UndoRequest = Static<typeof requestSchema>;
 export type UndoSelection = Static<typeof selectionSchema>;
 export type UndoOptions = Static<typeof optionsSchema>;
+export type UndoKind = (typeof UNDO_KINDS)[number];
+export type UndoRetry = Static<typeof retrySchema>;
 export type UndoSample = Static<typeof sampleSchema>;
 export type UndoTable = Static<typeof tableSchema>;
 export type UndoResult = Static<typeof resultSchema>;

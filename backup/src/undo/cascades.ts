@@ -3,9 +3,10 @@ import { EVENT_TYPE } from '@radondb/mysql/binlog';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { type Named, textLiteral } from '@radondb/mysql/sql';
 import { type ChangedTable, nameOf } from './changes.ts';
-import { tableExists } from './definition.ts';
+import { positionOf, readDefinition, tableExists } from './definition.ts';
 import { type ForeignKey, readForeignKeys } from './foreign-keys.ts';
 import type { LaterDdl } from './later-ddl.ts';
+import type { Scope } from './scope.ts';
 import type { StagedTable } from './staging.ts';
 
 const { DELETE_ROWS, UPDATE_ROWS } = EVENT_TYPE;
@@ -52,13 +53,61 @@ function effectOnChild(
   { table, isDelete, updated }: Effect,
 ): Effect | null {
   if (nameOf(parent) !== nameOf(table)) return null;
-  const changesKey = parent.columns.some((it) =>
-    updated.some((name) => name.toLowerCase() === it.toLowerCase()),
-  );
+  const changesKey = overlap(parent.columns, updated);
   const deletes = isDelete && onDelete === 'CASCADE';
   const updates = (isDelete && onDelete === 'SET NULL') || (changesKey && CASCADES.test(onUpdate));
   if (!deletes && !updates) return null;
   return { table: child, isDelete: deletes, updated: updates ? child.columns : [] };
+}
+
+/** Changes of an ancestor that can cascade to a table. */
+export interface CascadeSource {
+  readonly scope: Scope;
+  readonly reaches: Named;
+}
+
+/** Follows the foreign keys upward, to any depth, to the changes that can have these effects. */
+export async function findCascadeSources(
+  sql: ByteConnection,
+  wanted: readonly Effect[],
+): Promise<CascadeSource[]> {
+  const sources: CascadeSource[] = [];
+  for (const last of wanted) {
+    const reaches = { schema: last.table.schema, name: last.table.name };
+    const effects = new Map([['', last]]);
+    // The map grows during the loop.
+    for (const effect of effects.values())
+      for (const key of await readForeignKeys(sql, [effect.table])) {
+        const cause = causeInParent(key, effect);
+        if (cause === null || !(await tableExists(sql, cause.table))) continue;
+        effects.set(JSON.stringify(cause), cause);
+      }
+    for (const { table, isDelete, updated } of [...effects.values()].slice(1)) {
+      const parent = await readDefinition(sql, table);
+      const { schema, name } = parent;
+      const columns = updated.map((it) => positionOf(parent, it)).filter((at) => at >= 0);
+      sources.push({ reaches, scope: { tables: [{ schema, name, columns }] } });
+      if (isDelete)
+        sources.push({ reaches, scope: { kinds: ['delete'], tables: [{ schema, name }] } });
+    }
+  }
+  return sources;
+}
+
+function causeInParent(
+  { parent, child, onDelete, onUpdate }: ForeignKey,
+  { table, isDelete, updated }: Effect,
+): Effect | null {
+  if (nameOf(child) !== nameOf(table)) return null;
+  const changesKey = overlap(child.columns, updated);
+  const deletes = (isDelete && onDelete === 'CASCADE') || (changesKey && onDelete === 'SET NULL');
+  const updates = changesKey && CASCADES.test(onUpdate);
+  if (!deletes && !updates) return null;
+  return { table: parent, isDelete: deletes, updated: updates ? parent.columns : [] };
+}
+
+function overlap(a: readonly string[], b: readonly string[]): boolean {
+  return a.some((it) => b.some((name) => name.toLowerCase() === it.toLowerCase()));
 }
 
 /** The cause of a refusal, if a foreign key that is gone may have cascaded to a table that still exists. */

@@ -28,7 +28,11 @@ export const LIMITS = {
 } as const;
 
 /** An undo begins by adding its GTIDs to it. Undoing that undo removes these rows, like any other. */
-export const RECORD = quoteName('radondb', 'undone');
+export const RECORD_TABLES = {
+  undone: quoteName('radondb', 'undone'),
+  parts: quoteName('radondb', 'undone_parts'),
+  skipped: quoteName('radondb', 'undone_skipped'),
+};
 
 export interface ChangedTable extends MappedTable {
   readonly sizes: readonly ColumnSize[];
@@ -42,6 +46,9 @@ export interface ChangedTable extends MappedTable {
 }
 
 export type Change = PackedRows & { readonly table: ChangedTable };
+
+/** Returns the images that are to be undone. */
+export type Narrow = (change: Change) => Promise<readonly Buffer[]>;
 
 export interface Block {
   /** Each event is split into rows only when it is reached. */
@@ -58,6 +65,13 @@ export const ROW_EVENTS: readonly number[] = [
 ];
 
 export const nameOf = ({ schema, name }: Named): string => quoteName(schema, name);
+
+export const countChanges = ({ counts }: ChangedTable): number =>
+  counts.inserted + counts.updated + counts.deleted;
+
+/** Whether the cascades of a rows event, if it had any, are missing from the binlog. */
+export const hidesCascades = (body: Buffer): boolean =>
+  (body.readUInt16LE(6) & (ROWS_FLAG.NO_FOREIGN_KEY_CHECKS | ROWS_FLAG.SQL_FOREIGN_KEYS)) === 0;
 
 export class Changes {
   readonly tables: ChangedTable[] = [];
@@ -84,17 +98,16 @@ export class Changes {
     this.#maps.clear();
   }
 
-  /** @returns the rows of the event, if it has any and they can be undone */
-  async add(type: number, body: Buffer | null): Promise<Change | null> {
+  /** @param narrow is called with the rows of the event, if it has any and they can be undone */
+  async add(type: number, body: Buffer | null, narrow: Narrow): Promise<void> {
     if (body === null) {
       for (const map of this.#maps.values()) this.#tableOf(map);
       this.problem ??= `${this.#subject} has a row change of more than ${this.maxEventBytes / 1024 ** 2} MiB`;
     } else if (type === EVENT_TYPE.TABLE_MAP) this.#maps.set(body.readUIntLE(0, 6), body);
     else if (type === EVENT_TYPE.QUERY) this.#addStatement(body);
-    else if (ROW_EVENTS.includes(type)) return await this.#addRows(type, body);
+    else if (ROW_EVENTS.includes(type)) await this.#addRows(type, body, narrow);
     else
       this.problem ??= `${this.#subject} has an event of type ${type}, which is not a row change`;
-    return null;
   }
 
   /** The changes, or those that revert them. */
@@ -122,30 +135,30 @@ export class Changes {
       : `${this.#subject} is DDL or another statement for which the binary log has no rows`;
   }
 
-  async #addRows(type: number, body: Buffer): Promise<Change | null> {
+  async #addRows(type: number, body: Buffer, narrow: Narrow): Promise<void> {
     const map = this.#maps.get(body.readUIntLE(0, 6));
     if (map === undefined) throw new RangeError('a rows event has no table map');
     const table = this.#tableOf(map);
-    const areLogged = ROWS_FLAG.NO_FOREIGN_KEY_CHECKS | ROWS_FLAG.SQL_FOREIGN_KEYS;
-    if ((body.readUInt16LE(6) & areLogged) === 0) {
+    const rows = this.problem === null ? readPackedRows({ type, body }, table.sizes) : null;
+    const images = rows && (await narrow({ table, ...rows }));
+    if (images?.length === 0) return;
+    if (hidesCascades(body)) {
       table.unloggedCascades.add(type);
       if ((layoutOf(map).flags & TABLE_FLAG.IS_REFERENCED) !== 0) table.whileReferenced.add(type);
     }
-    if (this.problem !== null) return null;
-    const rows = readPackedRows({ type, body }, table.sizes);
-    if (rows === null) {
+    if (rows === null || images === null) {
       const setting =
         type === PARTIAL_UPDATE_ROWS ? 'binlog_row_value_options' : 'binlog_row_image';
-      this.problem = `the binary log has only parts of the rows of ${nameOf(table)}, because of ${setting}`;
-      return null;
+      this.problem ??= `the binary log has only parts of the rows of ${nameOf(table)}, because of ${setting}`;
+      return;
     }
-    this.#rows += tally(table, rows);
-    await this.#spool.add([this.tables.indexOf(table), type, body], body.length);
+    this.#rows += tally(table, { type, images });
+    const kept = images === rows.images ? body : withImages(body, rows, images);
+    await this.#spool.add([this.tables.indexOf(table), type, kept], kept.length);
     if (this.#rows > LIMITS.rows)
       this.problem = `it has more than ${LIMITS.rows.toLocaleString('en-US')} row changes`;
     if (this.#spool.bytes > LIMITS.bytes)
       this.problem = `it has more than ${LIMITS.bytes / 1024 ** 3} GiB of row changes`;
-    return { table, ...rows };
   }
 
   #tableOf(map: Buffer): ChangedTable {
@@ -165,12 +178,18 @@ export class Changes {
       whileReferenced: new Set(),
     };
     if (sizes === null) this.problem ??= `${nameOf(table)} has a column of an unknown type`;
-    if (isReservedSchema(schema) && nameOf(table) !== RECORD)
+    if (isReservedSchema(schema) && !Object.values(RECORD_TABLES).includes(nameOf(table)))
       this.problem ??= `${this.#subject} changed the system table ${nameOf(table)}`;
     if (this.tables.length < LIMITS.tables) this.tables.push(table);
     else this.problem ??= `it changed more than ${LIMITS.tables} tables`;
     return table;
   }
+}
+
+/** A rows event with other rows. */
+function withImages(body: Buffer, rows: PackedRows, images: readonly Buffer[]): Buffer {
+  const header = rows.images.reduce((length, it) => length - it.length, body.length);
+  return Buffer.concat([body.subarray(0, header), ...images]);
 }
 
 /** @returns the number of rows */

@@ -1,5 +1,6 @@
 /** Divides the log into the selected transactions and the others, and passes each on. */
 import { formatTimeUs } from '@radondb/api';
+import type { UndoRetry } from '@radondb/api/agent-protocol';
 import {
   countGtids,
   EMPTY_GTIDS,
@@ -17,14 +18,23 @@ import {
   type TableMap,
 } from '@radondb/mysql/binlog';
 import type { ByteConnection } from '@radondb/mysql/client';
-import { noteGarbage } from '@radondb/mysql/sql';
+import { type Named, noteGarbage } from '@radondb/mysql/sql';
 import { kindOfChange } from '../restore/find-table.ts';
-import { type Change, type ChangedTable, type Changes, nameOf, ROW_EVENTS } from './changes.ts';
+import {
+  type Change,
+  type ChangedTable,
+  type Changes,
+  LIMITS,
+  nameOf,
+  ROW_EVENTS,
+} from './changes.ts';
 import { UndoRefusal } from './errors.ts';
 import { findRenamed, isInternalDdl, LaterDdl } from './later-ddl.ts';
-import type { Records } from './records.ts';
-import type { RowTracker } from './row-tracker.ts';
-import type { LoggedEvent, Selection } from './selection.ts';
+import type { Portions } from './portions.ts';
+import type { Part, Records, SelectedTransaction } from './records.ts';
+import type { RowChange, RowTracker } from './row-tracker.ts';
+import { coveredBy, type Mask, WHOLE_ROW } from './scope.ts';
+import { type LoggedEvent, type Selection, tableOf } from './selection.ts';
 import { OVERHEAD_BYTES, type Spool } from './spool.ts';
 import { describeTable, type StagedTable } from './staging.ts';
 
@@ -34,8 +44,9 @@ interface CollectorParts {
   readonly records: Records;
   readonly changes: Changes;
   readonly tracker: RowTracker;
-  /** Receives the GTIDs of the selected transactions. */
-  readonly gtids: Spool<string>;
+  readonly portions: Portions;
+  /** Receives the selected transactions. */
+  readonly gtids: Spool<SelectedTransaction>;
   /** Keeps the events of a transaction until it is known whether it is selected. */
   readonly undecided: Spool<LoggedEvent>;
   /** Side tables can also be made of transactions that were undone. */
@@ -49,8 +60,18 @@ interface Transaction {
   matches?: boolean;
   /** It changed the schema `radondb`, as an undo does before anything else. */
   isInternal?: boolean;
-  isCancelled?: boolean;
+  /** What earlier undos have reverted, if it is selected. */
+  parts?: readonly Part[];
+  /** The undo reverts some of its rows. */
+  hasRows?: boolean;
+  /** The undo leaves out some of its changes. */
+  isPartial?: boolean;
+  /** The named tables that its unlogged cascades can have reached, each with the table that it changed. */
+  cascades?: Map<string, Record<'from' | 'to', Named>>;
 }
+
+/** An upper estimate for a record of a partial undo, which must fit into a statement with many others. */
+const sizeOf = (value: unknown): number => JSON.stringify(value).length;
 
 export class Collector {
   /** In the order of `Changes.tables`. It is complete unless `requireNoProblem` throws. */
@@ -59,6 +80,14 @@ export class Collector {
   readonly picker: EventPicker;
   selected: { count: number; first: Transaction; last: Transaction } | undefined;
   readonly undone = { count: 0, partly: 0, time: '' };
+  /** How many of the selected transactions an earlier undo has reverted in part. */
+  resumed = 0;
+  /** The tables in which changes of the selected transactions stay. */
+  readonly leftOut = new Map<string, Named>();
+  /** For each named table, the first transaction whose unlogged cascade can have changed it. */
+  readonly cascades = new Map<string, Record<'from' | 'to', Named> & { gtid: string }>();
+  /** The first transaction that is selected, or whose cascade should have been. */
+  earliest: string | undefined;
   /** Whether the rows are followed through the other transactions. */
   isTracking: boolean;
   /** Once it is set, no further transaction is selected. */
@@ -68,8 +97,10 @@ export class Collector {
   #current: Transaction = { gtid: EMPTY_GTIDS, commitUs: 0, role: 'other' };
   /** A table does not fit its rows. Later DDL is the clearer cause, if there is any. */
   #unfit: string | null = null;
-  /** Rows were selected by the position of a column, which later DDL can have moved. */
-  #hasUsedColumn = false;
+  /** The tables whose updates were judged by the position of a column, which later DDL can have moved. */
+  readonly #judged = new Set<string>();
+  /** The commit time of the last statement before which nothing can be undone. */
+  #barrierUs: number | undefined;
   /** The selected transactions that have a statement, such as DDL. */
   #statements = EMPTY_GTIDS;
 
@@ -92,14 +123,28 @@ export class Collector {
 
   /** @throws UndoRefusal */
   requireNoProblem(): void {
-    if (this.#problem !== null) throw new UndoRefusal(this.#problem + this.#advice);
+    if (this.#problem === null) return;
+    const retry = this.#retry;
+    const advice =
+      retry?.gtids === undefined
+        ? ''
+        : `. Pass --gtid ${retry.gtids} to leave out DDL, XA transactions and other statements, which then stay in effect`;
+    throw new UndoRefusal(this.#problem + advice, 'refused', retry);
   }
 
-  get #advice(): string {
+  /** The part of the selection that the problem does not affect. */
+  get #retry(): UndoRetry | undefined {
     const { start } = this.#parts.selection;
+    const { count: selected = 0, last } = this.selected ?? {};
     const count = countGtids(this.#statements);
-    if (typeof start === 'number' || count === 0 || count === this.selected?.count) return '';
-    return `. Pass --gtid ${subtractGtids(start, this.#statements)} to leave out DDL, XA transactions and other statements, which then stay in effect`;
+    if (last === undefined || count === selected) return undefined;
+    if (typeof start !== 'number' && count > 0)
+      return { gtids: String(subtractGtids(start, this.#statements)) };
+    if (this.#barrierUs === undefined || this.#barrierUs >= last.commitUs) return undefined;
+    return {
+      sinceUs: this.#barrierUs + 1,
+      ...(typeof start !== 'number' && { untilUs: last.commitUs }),
+    };
   }
 
   get #problem(): string | null {
@@ -119,7 +164,10 @@ export class Collector {
     const bytes = event[1]?.length ?? 0;
     noteGarbage(bytes + OVERHEAD_BYTES);
     if (this.#current.role === 'other') return await this.#addOther(event);
-    if (this.#current.role === 'selected') return await this.#addSelected(event);
+    if (this.#current.role === 'selected') {
+      this.#current.parts ??= await this.#partsOf(this.#current);
+      return await this.#addSelected(event);
+    }
     if (this.#matches(event)) this.#current.matches = true;
     await this.#parts.undecided.add(event, bytes);
   }
@@ -130,31 +178,41 @@ export class Collector {
     if (type === EVENT_TYPE.QUERY)
       return body === null || this.#matchesStatement(readStatement(body));
     const maps = this.#tablesOf(event);
-    this.#hasUsedColumn ||=
-      selection.column !== undefined && maps.some((it) => selection.isTable(it));
+    for (const map of maps) {
+      const from = tableOf(map);
+      if (coveredBy(selection.wanted, from, type) > 0n) this.#judged.add(nameOf(from));
+      for (const to of selection.cascadesOf(map, event)) {
+        this.#current.cascades ??= new Map();
+        this.#current.cascades.set(nameOf(to), { from, to });
+      }
+    }
     return maps.some((it) => selection.matches(it, event));
   }
 
-  /** @throws UndoRefusal */
   #matchesStatement(statement: Record<'schema' | 'text', string>): boolean {
-    const { table } = this.#parts.selection;
-    if (table === undefined) return !isInternalDdl(statement);
-    const former = findRenamed(statement, table);
-    if (former !== undefined)
-      throw new UndoRefusal(
-        `the transaction ${this.#current.gtid} renamed ${nameOf(former)} to ${nameOf(table)} at ${formatTimeUs(this.#current.commitUs)}, and only changes after that can be undone`,
-      );
+    const { selection, changes } = this.#parts;
+    const { gtid, commitUs } = this.#current;
+    if (selection.tables.length === 0) return !isInternalDdl(statement);
+    for (const table of selection.tables) {
+      const former = findRenamed(statement, table);
+      if (former === undefined) continue;
+      changes.problem ??= `the transaction ${gtid} renamed ${nameOf(former)} to ${nameOf(table)} at ${formatTimeUs(commitUs)}, and only changes after that can be undone`;
+      this.#barrierUs = commitUs;
+    }
     // A statement that was logged without its rows must not be left out silently.
-    return /^(INSERT|REPLACE|UPDATE|DELETE|LOAD|TRUNCATE)$/.test(
-      kindOfChange(statement.text, statement.schema, table) ?? '',
+    return selection.tables.some((it) =>
+      /^(INSERT|REPLACE|UPDATE|DELETE|LOAD|TRUNCATE)$/.test(
+        kindOfChange(statement.text, statement.schema, it) ?? '',
+      ),
     );
   }
 
   async #end(): Promise<void> {
-    const { changes, undecided, gtids } = this.#parts;
+    const { changes, undecided } = this.#parts;
     const current = this.#current;
     const isSelected = current.role === 'selected' || (await this.#decide());
     if (current.role === 'undecided') {
+      await this.#noteCascades();
       if (isSelected) changes.begin(`the transaction ${current.gtid}`);
       for await (const { items } of undecided.read())
         for (const event of items)
@@ -162,12 +220,21 @@ export class Collector {
       await undecided.clear();
     }
     this.#maps.clear();
-    if (!isSelected) return;
+    if (isSelected) await this.#select(current);
+  }
+
+  async #select(current: Transaction): Promise<void> {
+    const { changes, gtids, selection } = this.#parts;
+    const gtid = String(current.gtid);
+    const { parts = [], isPartial = false } = current;
+    if (parts.length > 0 && !current.hasRows && this.#problem === null)
+      return await this.#countUndone();
+    if (parts.length > 0) this.resumed += 1;
     const { count = 0, first = current } = this.selected ?? {};
     this.selected = { count: count + 1, first, last: current };
+    this.earliest ??= gtid;
     this.ddl.noteTransaction();
-    const gtid = String(current.gtid);
-    await gtids.add(gtid, gtid.length);
+    await gtids.add({ gtid, parts, isPartial }, sizeOf([gtid, parts, selection.scope]));
     if (this.isTracking || this.#problem !== null || this.tables.every(({ key }) => key !== null))
       return;
     // Only the log shows whether rows without a key have changed since.
@@ -179,31 +246,95 @@ export class Collector {
   /** A set never includes an undo, because repeating a command would then repeat the damage. */
   async #decide(): Promise<boolean> {
     const { records, selectsUndone } = this.#parts;
-    const { gtid, matches, isInternal } = this.#current;
-    if (!matches || isInternal) return false;
-    const time = selectsUndone ? '' : await records.undoneAt(String(gtid));
-    if (time === '') return true;
-    this.undone.count += 1;
-    if (await records.isPartial(String(gtid))) this.undone.partly += 1;
-    this.undone.time = time;
+    const current = this.#current;
+    if (!current.matches || current.isInternal) return false;
+    if (selectsUndone || (await records.undoneAt(String(current.gtid))) === '') return true;
+    current.parts = await this.#partsOf(current);
+    if (current.parts.length > 0) return true;
+    if (await records.isPartial(String(current.gtid))) this.undone.partly += 1;
+    await this.#countUndone();
     return false;
   }
 
+  async #partsOf({ gtid }: Transaction): Promise<Part[]> {
+    const { records, selectsUndone } = this.#parts;
+    return selectsUndone ? [] : await records.partsOf(String(gtid));
+  }
+
+  async #countUndone(): Promise<void> {
+    this.undone.count += 1;
+    this.undone.time = await this.#parts.records.undoneAt(String(this.#current.gtid));
+  }
+
+  /** A transaction without a logged row of a named table is not selected, but can have changed it. */
+  async #noteCascades(): Promise<void> {
+    const { cascades, isInternal } = this.#current;
+    if (cascades === undefined || isInternal) return;
+    const gtid = String(this.#current.gtid);
+    if (await this.#isUndone(gtid)) return;
+    this.earliest ??= gtid;
+    for (const [name, cascade] of cascades)
+      if (!this.cascades.has(name)) this.cascades.set(name, { ...cascade, gtid });
+  }
+
   async #addSelected(event: LoggedEvent): Promise<void> {
-    const { sql, changes } = this.#parts;
+    const { changes, selection } = this.#parts;
     if (event[0] === EVENT_TYPE.QUERY)
       this.#statements = unionGtids(this.#statements, this.#current.gtid);
-    const change = await changes.add(...event);
-    if (change === null || this.#problem !== null) return;
+    const tables = selection.isNarrow ? this.#tablesOf(event).map(tableOf) : [];
+    if (tables.length === 0 || tables.some((it) => coveredBy(selection.scope, it, event[0]) !== 0n))
+      return await changes.add(...event, (change) => this.#narrow(change));
+    for (const table of tables) this.#leaveOut(table);
+    await this.#addOther(event);
+  }
+
+  /** Tracks the rows of a selected event. @returns the images that are to be undone */
+  async #narrow(change: Change): Promise<readonly Buffer[]> {
+    const { changes, selection, portions, tracker } = this.#parts;
+    const current = this.#current;
+    const { parts = [] } = current;
+    await this.#describe(change.table);
+    const table = this.tables[changes.tables.indexOf(change.table)];
+    if (table === undefined || this.#problem !== null) return change.images;
+    const { type } = change;
+    if (parts.length === 0 && !selection.splitsRows) {
+      if (this.isTracking) this.#track(change);
+      return change.images;
+    }
+    const images: Buffer[] = [];
+    for await (const portion of portions.divide(table, change, selection.scope, parts)) {
+      if (portion === null) {
+        changes.problem ??= `an update of ${nameOf(table)} has also changed the columns that identify the row, so the selected columns cannot be reverted alone`;
+        return change.images;
+      }
+      const { other, selected, isPartial } = portion;
+      if (isPartial) this.#leaveOut(table);
+      images.push(...selected);
+      if (!this.isTracking) continue;
+      await tracker.addOther(table, { type, images: other }, (it) =>
+        this.#cancelled(table, type, it),
+      );
+      tracker.addSelected(table, { type, images: selected });
+    }
+    current.hasRows ||= images.length > 0;
+    return images;
+  }
+
+  async #describe(table: ChangedTable): Promise<void> {
+    const { sql, changes } = this.#parts;
     try {
-      if (this.tables.length < changes.tables.length)
-        this.tables.push(await describeTable(sql, change.table, this.tables.length));
+      if (this.#problem === null && this.tables.length < changes.tables.length)
+        this.tables.push(await describeTable(sql, table, this.tables.length));
     } catch (error) {
       if (!(error instanceof UndoRefusal)) throw error;
       this.#unfit = error.message;
-      return;
     }
-    if (this.isTracking) this.#track(change);
+  }
+
+  #leaveOut({ schema, name }: Named): void {
+    this.#current.isPartial = true;
+    if (this.leftOut.size < LIMITS.tables)
+      this.leftOut.set(nameOf({ schema, name }), { schema, name });
   }
 
   #track(change: Change): void {
@@ -222,30 +353,39 @@ export class Collector {
       const rows = body && readPackedRows({ type, body }, table.sizes);
       if (rows === null)
         changes.problem ??= `a later transaction (${this.#current.gtid}) has changed ${nameOf(table)}, and its logged rows are incomplete or too large`;
-      else await tracker.addOther(table, rows, () => this.#isCancelled());
+      else await tracker.addOther(table, rows, (it) => this.#cancelled(table, type, it));
     }
   }
 
-  /** A transaction and its undo cancel each other out, unless the undo has skipped rows. */
-  async #isCancelled(): Promise<boolean> {
-    const current = this.#current;
-    if (current.isInternal) return true;
+  /** A change and its undo cancel each other out. */
+  async #cancelled(table: StagedTable, type: number, change: RowChange): Promise<Mask> {
+    const { records, portions } = this.#parts;
+    const gtid = String(this.#current.gtid);
+    if (this.#current.isInternal || (await this.#isUndone(gtid))) return WHOLE_ROW;
+    return await portions.reverted(table, type, change, await records.partsOf(gtid));
+  }
+
+  async #isUndone(gtid: string): Promise<boolean> {
     const { records } = this.#parts;
-    const gtid = String(current.gtid);
-    current.isCancelled ??=
-      (await records.undoneAt(gtid)) !== '' && !(await records.isPartial(gtid));
-    return current.isCancelled;
+    return (await records.undoneAt(gtid)) !== '' && !(await records.isPartial(gtid));
   }
 
   #addOtherStatement({ schema, text }: Record<'schema' | 'text', string>): void {
     const { changes, selection } = this.#parts;
+    const judged = selection.tables.filter((it) => this.#judged.has(nameOf(it)));
     const tables = [
       ...this.changedTables,
-      ...(this.#hasUsedColumn && selection.table ? [selection.table] : []),
+      ...judged.map((it) => ({ ...it, needsOnlyPositions: true })),
     ];
     if (tables.length === 0 || text.startsWith('XA ')) return;
-    const problem = this.ddl.add({ gtid: String(this.#current.gtid), schema, text }, tables);
-    changes.problem ??= problem;
+    const { gtid, commitUs } = this.#current;
+    const problem = this.ddl.add({ gtid: String(gtid), schema, text }, tables);
+    if (problem === null) return;
+    this.#barrierUs = commitUs;
+    changes.problem ??=
+      this.selected === undefined
+        ? `${problem} at ${formatTimeUs(commitUs)} and may have moved its columns, so the updates before it cannot be selected by column`
+        : problem;
   }
 
   /** The table of a rows event, or all those that are possible if it is too large to be read. */

@@ -26,6 +26,22 @@ export async function countDifferences(
   );
 }
 
+/** The rows that the plain inverse of the changes deletes, updates and inserts. */
+export async function countEffects(
+  sql: ByteConnection,
+  table: StagedTable,
+): Promise<Record<'deletes' | 'updates' | 'inserts', number>> {
+  const { inserted, updated, deleted } = table.counts;
+  if (updated === 0 && inserted * deleted === 0)
+    return { deletes: inserted, updates: 0, inserts: deleted };
+  const { from, exists, differs } = comparison(table, ['after', 'before']);
+  const now = existsIn('a');
+  const [[deletes, updates, inserts] = []] = await sql.rows(
+    `SELECT SUM(${now} AND NOT ${exists}), SUM(${now} AND ${exists} AND ${differs}), SUM(${exists} AND NOT ${now}) FROM ${from}`,
+  );
+  return { deletes: Number(deletes), updates: Number(updates), inserts: Number(inserts) };
+}
+
 /** A query for the IDs of the rows that are not as the binlog has left them. */
 export function staleRowsSql(table: StagedTable): string {
   if (table.key === null)

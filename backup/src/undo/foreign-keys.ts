@@ -128,7 +128,8 @@ export async function findOrphan(
 
 /**
  * Queries for the IDs of the rows that would refer to a skipped parent that does not come back.
- * Another row may have its key now, and must not get its children.
+ * Another row may have its key now, and must not get its children. A skipped parent that stays
+ * keeps the children that the undo would delete.
  */
 export function childrenOfSkippedSql(key: ForeignKey, tables: readonly StagedTable[]): string[] {
   const [child, parent] = [tableAt(key.child, tables), tableAt(key.parent, tables)];
@@ -138,6 +139,9 @@ export function childrenOfSkippedSql(key: ForeignKey, tables: readonly StagedTab
      WHERE ${isOnlyIn('a', 'b', key.child)} AND (${list('a', key.child)}) IN (
        SELECT ${list('p', key.parent)} FROM ${nameOf(parent.before)} p LEFT JOIN ${nameOf(parent.after)} q ON ${sameKey(parent, 'p', 'q')}
        WHERE ${isOnlyIn('p', 'q', key.parent)} AND ${isIn(parent, 'conflicts', 'p')})`,
+    `SELECT ${idIn('a')} FROM ${nameOf(child.current)} a LEFT JOIN ${nameOf(child.target)} b ON ${sameKey(child)}
+     WHERE ${existsIn('a')} AND ${child.key === null ? 'TRUE' : `${idIn('b')} IS NOT NULL`} AND NOT ${existsIn('b')} AND (${list('a', key.child)}) IN (
+       SELECT ${list('p', key.parent)} FROM ${nameOf(parent.after)} p WHERE ${existsIn('p')} AND ${isIn(parent, 'conflicts', 'p')})`,
   ];
 }
 

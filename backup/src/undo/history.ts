@@ -177,6 +177,8 @@ export class History {
       if (commitUs > this.#mustBeginByUs)
         throw new UndoRefusal(
           `the period begins before the oldest transaction that can be read, which committed at ${formatTimeUs(commitUs)}`,
+          'refused',
+          { sinceUs: commitUs },
         );
       this.#mustBeginByUs = Number.POSITIVE_INFINITY;
       added.add(gtid);

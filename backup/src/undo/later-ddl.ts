@@ -26,8 +26,13 @@ const HARMLESS = [
 /** Without a primary key, a new unique key identifies the rows, but did not when they were logged. */
 const ADDS_UNIQUE = new RegExp(`^(${CONSTRAINT}|CREATE )UNIQUE `);
 
+/** The clauses that leave every column at its position, unless they have FIRST or AFTER. */
+const KEEPS_POSITIONS = /^(ADD|MODIFY|ALTER|CONVERT|(DEFAULT )?(CHARSET|CHARACTER|COLLATE)) /;
+
 export interface WatchedTable extends Named {
   readonly key?: { readonly index: string } | null;
+  /** None of its rows is selected, but some were rejected by the position of a column. */
+  readonly needsOnlyPositions?: boolean;
 }
 
 export interface Statement {
@@ -174,18 +179,20 @@ function folded({ schema, name }: Omit<LostKey, 'gtid'>): string {
 }
 
 /** @param tokens of a statement that names the table */
-function isHarmless(tokens: readonly Token[], { key }: WatchedTable): boolean {
+function isHarmless(tokens: readonly Token[], { key, needsOnlyPositions }: WatchedTable): boolean {
   const words = wordsOf(tokens);
-  const hasPrimaryKey = key?.index === 'PRIMARY';
-  if (ADDS_UNIQUE.test(words)) return hasPrimaryKey;
+  const keepsKey = needsOnlyPositions === true || key?.index === 'PRIMARY';
+  if (ADDS_UNIQUE.test(words)) return keepsKey;
   // CREATE TABLE IF NOT EXISTS is logged although it does nothing.
   if (/^(CREATE TABLE IF|CREATE (FULLTEXT |SPATIAL )?INDEX|DROP INDEX) /.test(words)) return true;
   if (!words.startsWith('ALTER TABLE ')) return false;
   return clausesOf(tokens)
     .map(wordsOf)
-    .every((clause) =>
-      ADDS_UNIQUE.test(clause) ? hasPrimaryKey : HARMLESS.some((it) => it.test(clause)),
-    );
+    .every((clause) => {
+      if (needsOnlyPositions && KEEPS_POSITIONS.test(clause))
+        return !/ (FIRST|AFTER) /.test(clause);
+      return ADDS_UNIQUE.test(clause) ? keepsKey : HARMLESS.some((it) => it.test(clause));
+    });
 }
 
 /** Each token is followed by a space, and anything quoted is `?`. */

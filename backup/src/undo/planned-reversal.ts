@@ -2,6 +2,7 @@
  * Reverts changes among which other transactions have written. The log supplies the current rows,
  * and the server confirms them under locks before any is replaced.
  */
+import type { UndoOptions, UndoRetry } from '@radondb/api/agent-protocol';
 import { isReservedSchema } from '@radondb/api/v1';
 import { EVENT_TYPE, type TableRows, withIntValue } from '@radondb/mysql/binlog';
 import { quoteName } from '@radondb/mysql/sql';
@@ -9,6 +10,7 @@ import { nameOf } from './changes.ts';
 import { countCopies, countDifferences, sampleDifferences, staleRowsSql } from './compare.ts';
 import { UndoRefusal } from './errors.ts';
 import { childrenOfSkippedSql, type ForeignKey, findOrphan, orphanChecks } from './foreign-keys.ts';
+import { countByColumn, remedyFor, type TableConflicts } from './remedy.ts';
 import {
   CONFLICT_SAMPLES,
   type Reversal,
@@ -16,9 +18,11 @@ import {
   requireNoConflicts,
   requireReverted,
   revertRows,
+  skippingIn,
 } from './reversal.ts';
 import type { RowStore } from './row-store.ts';
 import type { RowTracker } from './row-tracker.ts';
+import { coveredBy, type Scope, WHOLE_ROW } from './scope.ts';
 import type { ApplierSession } from './session.ts';
 import { BLOCK_BYTES } from './spool.ts';
 import {
@@ -36,7 +40,9 @@ interface PlanParts extends ReversalParts {
   /** Writes the working tables, outside the undo's transaction and the binlog. */
   readonly loader: ApplierSession;
   readonly tracker: RowTracker;
-  readonly skipsConflicts: boolean;
+  readonly options: UndoOptions;
+  /** The changes that the user has named. */
+  readonly wanted: Scope;
   /** Reads the log to its end. */
   readonly catchUp: () => Promise<void>;
   /** Waits until the transactions that have been read are visible. */
@@ -48,9 +54,15 @@ const IDS_PER_QUERY = 20_000;
 const EVENT_BYTES = 40;
 /** Skipping a row can force the undo to skip others. The rows stay locked meanwhile. */
 const MAX_ROUNDS = 20;
-const RACE = 'some of its rows changed during the undo. Run the command again';
+const race = (): UndoRefusal =>
+  new UndoRefusal(
+    'some of its rows changed during the undo. Run the command again',
+    'conflict',
+    {},
+  );
 
 export class PlannedReversal implements Reversal {
+  remedy: UndoRetry | undefined;
   readonly #parts: PlanParts;
   readonly #store: RowStore;
   readonly #keyed: readonly StagedTable[];
@@ -70,14 +82,22 @@ export class PlannedReversal implements Reversal {
     for (const side of SIDES) await this.#load(side, this.#keyless);
   }
 
-  async check(): Promise<void> {
-    const { catchUp, untilVisible } = this.#parts;
+  async check(keys: readonly ForeignKey[]): Promise<void> {
+    const { catchUp, untilVisible, options } = this.#parts;
     await catchUp();
     await untilVisible();
     // A row that differs only because it is being written is no conflict, and the log shows which.
     await this.#rejectStaleRows(catchUp);
     await this.#plan();
     await this.#reportConflicts();
+    for (let round = 0; options.skipConflicts && round < MAX_ROUNDS; round += 1) {
+      if (!(await this.#loadPlan(keys))) return;
+      await this.#reportConflicts();
+    }
+  }
+
+  async effectsOn({ index, key }: StagedTable): ReturnType<Reversal['effectsOn']> {
+    return this.#store.countEffects(index, key !== null);
   }
 
   async apply(keys: readonly ForeignKey[]): Promise<void> {
@@ -99,6 +119,7 @@ export class PlannedReversal implements Reversal {
   async #rejectStaleRows(afterQuery?: () => Promise<void>): Promise<void> {
     const { tables, report } = this.#parts;
     report('Comparing with the current rows');
+    this.#store.dropConflictsOfGoneRows();
     await this.#load('current');
     this.#store.startRound();
     for (const table of tables) await this.#reject(staleRowsSql(table), afterQuery);
@@ -116,26 +137,37 @@ export class PlannedReversal implements Reversal {
     for (const table of this.#keyless) tracker.planWithoutKey(table);
   }
 
+  /** Fills the working tables with the planned rows. @returns whether they show more rows to skip */
+  async #loadPlan(keys: readonly ForeignKey[]): Promise<boolean> {
+    const { tables, options } = this.#parts;
+    const known = this.#store.conflicts;
+    if (known > 0) await this.#load('current');
+    await this.#load('target');
+    if (!options.skipConflicts) return false;
+    const queries = [
+      ...this.#keyed.flatMap(takenValuesSql),
+      ...keys.flatMap((it) => childrenOfSkippedSql(it, tables)),
+    ];
+    for (const query of queries) await this.#reject(query);
+    return this.#store.conflicts > known;
+  }
+
+  /** Absent if rows are being skipped already. */
+  get #skipping(): UndoRetry | undefined {
+    return this.#parts.options.skipConflicts ? undefined : skippingIn(this.#parts.tables);
+  }
+
   /** @returns false if it has changed nothing, and found more rows to skip */
   async #attempt(keys: readonly ForeignKey[]): Promise<boolean> {
     const {
       session: { sql },
       tables,
-      skipsConflicts,
+      options: { skipConflicts: skipsConflicts },
     } = this.#parts;
     await this.#reportConflicts();
     const known = this.#store.conflicts;
-    if (known > 0) await this.#load('current');
-    await this.#load('target');
-    if (skipsConflicts) {
-      const queries = [
-        ...this.#keyed.flatMap(takenValuesSql),
-        ...keys.flatMap((it) => childrenOfSkippedSql(it, tables)),
-      ];
-      for (const query of queries) await this.#reject(query);
-      if (this.#store.conflicts > known) return false;
-      await sql.run('SAVEPOINT attempt');
-    }
+    if (await this.#loadPlan(keys)) return false;
+    if (skipsConflicts) await sql.run('SAVEPOINT attempt');
     await this.#revert();
     for (const check of keys.flatMap((it) =>
       orphanChecks(it, tables, { from: 'current', to: 'target' }),
@@ -144,7 +176,7 @@ export class PlannedReversal implements Reversal {
       if (cause === null) continue;
       if (skipsConflicts)
         await this.#reject(`SELECT ${idIn('a')} FROM ${check.from} WHERE ${check.isOrphan}`);
-      if (this.#store.conflicts === known) throw new UndoRefusal(cause, 'conflict');
+      if (this.#store.conflicts === known) throw new UndoRefusal(cause, 'conflict', this.#skipping);
     }
     if (this.#store.conflicts > known) {
       await sql.run('ROLLBACK TO attempt');
@@ -152,7 +184,7 @@ export class PlannedReversal implements Reversal {
     }
     // Rows without a key, and keys without a row, could not be locked in advance.
     await this.#parts.catchUp();
-    if (this.#store.conflicts > known) throw new UndoRefusal(RACE, 'conflict');
+    if (this.#store.conflicts > known) throw race();
     return true;
   }
 
@@ -161,8 +193,7 @@ export class PlannedReversal implements Reversal {
     const { sql } = session;
     // Without this, the steps could overwrite acknowledged writes.
     for (const table of this.#keyed)
-      if ((await countDifferences(sql, table, 'current', true)) > 0)
-        throw new UndoRefusal(RACE, 'conflict');
+      if ((await countDifferences(sql, table, 'current', true)) > 0) throw race();
     const expected: [StagedTable, State, number][] = [];
     for (const table of this.#keyless)
       for (const [state, sign] of [
@@ -174,7 +205,7 @@ export class PlannedReversal implements Reversal {
           expected.push([table, state, (await countCopies(sql, table, state)) + sign * rows]);
       }
     let done = 0;
-    await revertRows(session, inBlocks(this.#steps()), (block) => {
+    await revertRows(session, this.#skipping, inBlocks(this.#steps()), (block) => {
       report(`Reverting the rows: ${done.toLocaleString('en-US')} changes`);
       done += block.reduce((sum, it) => sum + it.images.length, 0);
       return block;
@@ -195,12 +226,13 @@ export class PlannedReversal implements Reversal {
   }
 
   async #reportConflicts(): Promise<void> {
-    const { session, tables, reports, skipsConflicts } = this.#parts;
+    const { session, tables, reports, options } = this.#parts;
     if (this.#store.conflicts === 0) return;
     this.#store.spreadConflicts();
     await this.#load('conflicts');
     for (const [table, found] of reports) {
       found.conflicts = this.#store.countConflicts(table.index);
+      found.conflictColumns = countByColumn(this.#conflictsIn(table));
       found.conflictSamples = await sampleDifferences(
         session.sql,
         table,
@@ -208,10 +240,34 @@ export class PlannedReversal implements Reversal {
         CONFLICT_SAMPLES,
       );
     }
-    if (!skipsConflicts) requireNoConflicts(reports);
-    // Recording an undo that reverts nothing would block the command that can.
-    if (!tables.some((it) => !isReservedSchema(it.schema) && this.#store.hasSteps(it.index)))
-      throw new UndoRefusal('every row has a conflict and would be skipped', 'conflict');
+    if (tables.some((it) => isReservedSchema(it.schema) && reports.get(it)?.conflicts))
+      throw new UndoRefusal(
+        'it is an undo that a later one has continued. Undo that one first',
+        'conflict',
+      );
+    const canSkip = tables.some(
+      (it) => !isReservedSchema(it.schema) && this.#store.hasSteps(it.index),
+    );
+    const conflicts = tables.map((it) => this.#conflictsIn(it));
+    this.remedy = remedyFor(conflicts, options, canSkip);
+    if (!options.skipConflicts) requireNoConflicts(reports, this.remedy);
+    if (!canSkip)
+      throw new UndoRefusal(
+        'every row has a conflict and would be skipped',
+        'conflict',
+        this.remedy,
+      );
+  }
+
+  #conflictsIn(table: StagedTable): TableConflicts {
+    const { tracker, wanted } = this.#parts;
+    const named = coveredBy(wanted, table, EVENT_TYPE.UPDATE_ROWS);
+    return {
+      table,
+      groups: this.#store.groupConflicts(table.index),
+      alwaysWritten: tracker.alwaysWritten(table),
+      wanted: named === WHOLE_ROW ? 0n : named,
+    };
   }
 
   /** Makes a conflict of each row whose ID the query returns. */

@@ -1,9 +1,9 @@
 /** Reverts one transaction whose rows nobody has changed since, by applying its inverse events. */
-import type { UndoTable } from '@radondb/api/agent-protocol';
+import type { UndoRetry, UndoTable } from '@radondb/api/agent-protocol';
 import type { TableRows } from '@radondb/mysql/binlog';
 import { type ByteConnection, SqlError } from '@radondb/mysql/client';
-import { type Changes, nameOf } from './changes.ts';
-import { countDifferences, sampleDifferences } from './compare.ts';
+import { type Changes, countChanges, nameOf } from './changes.ts';
+import { countDifferences, countEffects, sampleDifferences } from './compare.ts';
 import { UndoRefusal } from './errors.ts';
 import { type ForeignKey, findOrphan, orphanChecks } from './foreign-keys.ts';
 import { type ApplierSession, IN_SERVER_ZONE, IN_UTC } from './session.ts';
@@ -21,9 +21,13 @@ export interface ReversalParts {
 /** Both methods throw an UndoRefusal for a conflict. */
 export interface Reversal {
   /** Looks for conflicts without locking rows. */
-  check(): Promise<void>;
+  check(keys: readonly ForeignKey[]): Promise<void>;
   /** Locks, compares, reverts and verifies the rows in the session's transaction. */
   apply(keys: readonly ForeignKey[]): Promise<void>;
+  /** After either of them. */
+  effectsOn(table: StagedTable): Promise<Record<'deletes' | 'updates' | 'inserts', number>>;
+  /** How a later undo can revert rows that this one skips. */
+  readonly remedy?: UndoRetry | undefined;
 }
 
 export const CONFLICT_SAMPLES = 10;
@@ -58,7 +62,8 @@ export function exactReversal({
   };
   const apply: Reversal['apply'] = async (keys) => {
     await requireUnchanged(true);
-    await revertRows(session, changes.blocks(true), (block) => {
+    const skipping = skippingIn(tables);
+    await revertRows(session, skipping, changes.blocks(true), (block) => {
       report(`Reverting the rows: ${block.percent}%`);
       return block.changes;
     });
@@ -68,23 +73,31 @@ export function exactReversal({
       orphanChecks(it, tables, { from: 'after', to: 'before' }),
     )) {
       const cause = await findOrphan(sql, check);
-      if (cause !== null) throw new UndoRefusal(cause, 'conflict');
+      if (cause !== null) throw new UndoRefusal(cause, 'conflict', skipping);
     }
   };
-  return { check: () => requireUnchanged(false), apply };
+  return { check: () => requireUnchanged(false), apply, effectsOn: (it) => countEffects(sql, it) };
 }
 
-export function requireNoConflicts(reports: ReversalParts['reports']): void {
+/** The advice for a row that breaks a foreign or unique key, unless it is the only one. */
+export function skippingIn(tables: readonly StagedTable[]): UndoRetry | undefined {
+  const changes = tables.reduce((sum, it) => sum + countChanges(it), 0);
+  return changes > 1 ? { options: { skipConflicts: true } } : undefined;
+}
+
+export function requireNoConflicts(reports: ReversalParts['reports'], remedy?: UndoRetry): void {
   const total = [...reports.values()].reduce((sum, it) => sum + it.conflicts, 0);
   if (total > 0)
     throw new UndoRefusal(
       `${total.toLocaleString('en-US')} of its rows ${total === 1 ? 'has' : 'have'} changed since`,
       'conflict',
+      remedy,
     );
 }
 
 export async function revertRows<Block>(
   session: ApplierSession,
+  ifDuplicate: UndoRetry | undefined,
   blocks: AsyncIterable<Block> | Iterable<Block>,
   changesOf: (block: Block) => Iterable<TableRows>,
 ): Promise<void> {
@@ -92,8 +105,10 @@ export async function revertRows<Block>(
   try {
     await session.apply(blocks, changesOf);
   } catch (error) {
-    const cause = error instanceof SqlError && CONFLICT_ERRORS[error.errno ?? 0];
-    throw cause ? new UndoRefusal(`${cause} (${error.message})`, 'conflict') : error;
+    if (!(error instanceof SqlError)) throw error;
+    const cause = CONFLICT_ERRORS[error.errno ?? 0];
+    const retry = error.errno === 1062 ? ifDuplicate : undefined;
+    throw cause ? new UndoRefusal(`${cause} (${error.message})`, 'conflict', retry) : error;
   }
   await session.sql.run(`SET ${IN_UTC}`);
 }

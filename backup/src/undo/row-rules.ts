@@ -4,14 +4,12 @@ import type { UndoOptions } from '@radondb/api/agent-protocol';
 import { changedColumns, joinRow, splitRow } from '@radondb/mysql/binlog';
 import { quoteName, toBytes } from '@radondb/mysql/sql';
 import { type Column, positionOf, storedColumns } from './definition.ts';
+import { bit, type Mask } from './scope.ts';
 import type { StagedTable } from './staging.ts';
 
-/** One bit for each column of a table. */
-export type Mask = bigint;
 type Table = Pick<StagedTable, 'columns' | 'sizes' | 'key' | 'recomputed'>;
 
 const LONGEST_KEY = 32;
-const bit = (position: number): Mask => 1n << BigInt(position);
 
 export class RowRules {
   /** The columns that are neither generated nor, in a merge, automatic. */
@@ -70,11 +68,16 @@ export class RowRules {
 
   /** The current row without the update from `before` to `after`, or null if a later write would be lost. */
   revert(current: Buffer, before: Buffer, after: Buffer): Buffer | null {
-    const { columns, sizes, recomputed } = this.#table;
     const later = this.changed(current, after);
     if (later === 0n) return before;
     const own = this.changed(before, after) & this.deliberate;
     if (!this.#merges || (own & later) !== 0n) return null;
+    return this.revertColumns(current, before, own);
+  }
+
+  /** The current row with the earlier values of some columns, or null if the key prevents that. */
+  revertColumns(current: Buffer, before: Buffer, own: Mask): Buffer | null {
+    const { columns, sizes, recomputed } = this.#table;
     const kept = this.changed(current, before) & ~own;
     let reverted = own;
     for (const [column, inputs] of this.#inputs) {

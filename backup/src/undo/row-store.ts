@@ -9,7 +9,7 @@ import {
   type StatementSync,
 } from 'node:sqlite';
 import { noteGarbage } from '@radondb/mysql/sql';
-import type { Mask } from './row-rules.ts';
+import { type Mask, WHOLE_ROW } from './scope.ts';
 import { OVERHEAD_BYTES } from './spool.ts';
 import type { State } from './staging.ts';
 
@@ -24,6 +24,8 @@ export interface RowState {
 export interface TrackedRow extends RowState {
   /** The columns that the selected transactions have written. */
   readonly written: Mask;
+  /** They have created the row, and no other row has had its key since. */
+  readonly isNew: boolean;
 }
 
 /** One row change of the undo. For an update, `images` is the row before and after. */
@@ -34,14 +36,18 @@ export interface Step {
 }
 
 const SCHEMA = `PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; BEGIN;
-  CREATE TABLE current (id INTEGER PRIMARY KEY, tab, key, copies, written, round, image);
+  CREATE TABLE current (id INTEGER PRIMARY KEY, tab, key, copies, written, new, round, image);
   CREATE UNIQUE INDEX by_key ON current (tab, key);
   CREATE INDEX by_table ON current (tab);
   CREATE TABLE target (id INTEGER PRIMARY KEY, copies, image);
   CREATE TABLE conflicts (position INTEGER PRIMARY KEY, id INTEGER UNIQUE, copies, image);
+  CREATE TABLE causes (id INTEGER, mask, PRIMARY KEY (id, mask)) WITHOUT ROWID;
+  CREATE TABLE skipped (list, digest, PRIMARY KEY (list, digest)) WITHOUT ROWID;
   CREATE TABLE links (a INTEGER, b INTEGER, PRIMARY KEY (a, b)) WITHOUT ROWID;
   CREATE TABLE steps (id INTEGER, tab, type, images);`;
 const NO_CONFLICT = 'id NOT IN (SELECT id FROM conflicts)';
+/** The row is already as the undo wants it, such as a job that a worker has taken from a queue. */
+const IS_GONE = 'new AND copies = 0';
 const CONFLICTS = 'current CROSS JOIN conflicts s USING (id) WHERE tab = ?';
 /** Where the rows of each working table come from, as `s`. */
 const SOURCES: Readonly<Record<State, string>> = {
@@ -77,28 +83,32 @@ export class RowStore implements Disposable {
   /** The row at the end of the log that has been read. */
   current(table: number, key: Buffer): TrackedRow | undefined {
     const row = this.#prepared(
-      'SELECT id, copies, written, image FROM current WHERE tab = ? AND key = ?',
+      'SELECT id, copies, written, new, image FROM current WHERE tab = ? AND key = ?',
     ).get(table, key);
-    return row && { ...stateOf(row), written: BigInt(String(row['written'])) };
+    return (
+      row && { ...stateOf(row), written: BigInt(String(row['written'])), isNew: row['new'] === 1 }
+    );
   }
 
   /** @returns the ID of the row */
   addCurrent(
     table: number,
     key: Buffer,
-    { image, copies, written }: Omit<TrackedRow, 'id'>,
+    { image, copies, written, isNew }: Omit<TrackedRow, 'id'>,
   ): number {
-    const insert = this.#prepared('INSERT INTO current VALUES (NULL, ?, ?, ?, ?, ?, ?)');
+    const insert = this.#prepared('INSERT INTO current VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)');
     return Number(
-      insert.run(table, key, copies, String(written), this.#round, image).lastInsertRowid,
+      insert.run(table, key, copies, String(written), Number(isNew), this.#round, image)
+        .lastInsertRowid,
     );
   }
 
-  setCurrent({ id, image, copies, written }: TrackedRow): void {
+  setCurrent({ id, image, copies, written, isNew }: TrackedRow): void {
     this.#run(
-      'UPDATE current SET copies = ?, written = ?, round = ?, image = ? WHERE id = ?',
+      'UPDATE current SET copies = ?, written = ?, new = ?, round = ?, image = ? WHERE id = ?',
       copies,
       String(written),
+      Number(isNew),
       this.#round,
       image,
       id,
@@ -106,13 +116,13 @@ export class RowStore implements Disposable {
   }
 
   /** The row after the steps so far. */
-  target(table: number, key: Buffer): RowState {
+  target(table: number, key: Buffer): RowState & { readonly isGone: boolean } {
     const row = this.#prepared(
-      `SELECT id, IFNULL(t.copies, c.copies) copies, IFNULL(t.image, c.image) image
-       FROM current c LEFT JOIN target t USING (id) WHERE tab = ? AND key = ?`,
+      `SELECT id, IFNULL(t.copies, c.copies) copies, IFNULL(t.image, c.image) image, gone
+       FROM (SELECT *, ${IS_GONE} gone FROM current) c LEFT JOIN target t USING (id) WHERE tab = ? AND key = ?`,
     ).get(table, key);
     if (row === undefined) throw new RangeError('the temporary file of the undo lacks a row');
-    return stateOf(row);
+    return { ...stateOf(row), isGone: row['gone'] === 1 };
   }
 
   setTarget({ id, copies, image }: RowState): void {
@@ -128,13 +138,24 @@ export class RowStore implements Disposable {
     this.#run('INSERT OR IGNORE INTO links VALUES (?, ?), (?, ?)', a, b, b, a);
   }
 
-  /** @param expected the state that the undo would have needed */
-  addConflict({ id, copies, image }: RowState): void {
+  /**
+   * Takes the state that the undo would have needed.
+   * @param cause the columns that another transaction has overwritten
+   */
+  addConflict({ id, copies, image }: RowState, cause: Mask = 0n): void {
     this.conflicts += this.#run(
       'INSERT OR IGNORE INTO conflicts VALUES (NULL, ?, ?, ?)',
       id,
       copies,
       image,
+    );
+    if (cause !== 0n) this.#addCause(id, cause);
+  }
+
+  /** Call it before the first `spreadConflicts`. */
+  dropConflictsOfGoneRows(): void {
+    this.conflicts -= this.#run(
+      `DELETE FROM conflicts WHERE EXISTS (SELECT 1 FROM current WHERE id = conflicts.id AND ${IS_GONE})`,
     );
   }
 
@@ -145,23 +166,77 @@ export class RowStore implements Disposable {
 
   /** Adds a conflict that the server has found. */
   reject(id: number): void {
-    this.conflicts += this.#run(
+    const added = this.#run(
       'INSERT OR IGNORE INTO conflicts SELECT NULL, id, copies, image FROM current WHERE id = ? AND round < ?',
       id,
       this.#round,
     );
+    this.conflicts += added;
+    if (added > 0) this.#addCause(id, WHOLE_ROW);
   }
 
   /** Extends the conflicts to all linked keys. */
   spreadConflicts(): void {
-    while (this.#spread < this.conflicts) {
-      this.#spread += 1;
+    const next = this.#prepared(
+      'SELECT position, id FROM conflicts WHERE position > ? ORDER BY position LIMIT 1',
+    );
+    for (let from = next.get(this.#spread); from !== undefined; from = next.get(this.#spread)) {
+      this.#spread = Number(from['position']);
+      const id = Number(from['id']);
       const linked = this.#prepared(
-        `SELECT s.id, s.copies, s.image FROM links CROSS JOIN current s ON s.id = b
-         WHERE a = (SELECT id FROM conflicts WHERE position = ?)`,
-      ).iterate(this.#spread);
-      for (const row of linked) this.addConflict(stateOf(row));
+        'SELECT s.id, s.copies, s.image FROM links CROSS JOIN current s ON s.id = b WHERE a = ?',
+      ).iterate(id);
+      for (const row of linked) {
+        const state = stateOf(row);
+        this.addConflict(state);
+        this.#run(
+          'INSERT OR IGNORE INTO causes SELECT ?, mask FROM causes WHERE id = ?',
+          state.id,
+          id,
+        );
+      }
     }
+  }
+
+  /** The number of rows for each combination of causes. */
+  groupConflicts(table: number): { mask: Mask; rows: number }[] {
+    return this.#prepared(
+      `SELECT (SELECT group_concat(mask) FROM causes WHERE id = s.id) masks, COUNT(*) n FROM ${CONFLICTS} GROUP BY 1`,
+    )
+      .all(table)
+      .map(({ masks, n }) => ({
+        mask: String(masks ?? 0)
+          .split(',')
+          .reduce((all, it) => all | BigInt(it), 0n),
+        rows: Number(n),
+      }));
+  }
+
+  *conflictKeys(table: number): Generator<Buffer> {
+    for (const row of this.#prepared(`SELECT key FROM ${CONFLICTS}`).iterate(table))
+      yield bytesOf(row['key']);
+  }
+
+  /** Notes a row that an earlier undo has skipped. */
+  addSkipped(list: string, digest: string): void {
+    this.#run('INSERT INTO skipped VALUES (?, ?)', list, digest);
+  }
+
+  wasSkipped(list: string, digest: string): boolean {
+    const query = this.#prepared('SELECT 1 FROM skipped WHERE list = ? AND digest = ?');
+    return query.get(list, digest) !== undefined;
+  }
+
+  /** The rows that the planned steps change. Without a key, an update is a delete and an insert. */
+  countEffects(table: number, hasKey: boolean): Record<'deletes' | 'updates' | 'inserts', number> {
+    const removed = hasKey ? 'c.copies - t.copies' : 'c.copies';
+    const row = this.#prepared(
+      `SELECT TOTAL(MAX(${removed}, 0)) deletes, TOTAL(MAX(-(${removed}), 0)) inserts,
+         TOTAL(c.copies > 0 AND t.copies > 0 AND c.image <> t.image) updates
+       FROM current c CROSS JOIN target t USING (id) WHERE tab = ? AND ${NO_CONFLICT}`,
+    ).get(table);
+    const count = (name: string): number => Number(row?.[name]);
+    return { deletes: count('deletes'), updates: count('updates'), inserts: count('inserts') };
   }
 
   countConflicts(table: number): number {
@@ -199,6 +274,10 @@ export class RowStore implements Disposable {
 
   [Symbol.dispose](): void {
     this.#db.close();
+  }
+
+  #addCause(id: number, cause: Mask): void {
+    this.#run('INSERT OR IGNORE INTO causes VALUES (?, ?)', id, String(cause));
   }
 
   #run(sql: string, ...values: SQLInputValue[]): number {

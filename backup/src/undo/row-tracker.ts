@@ -3,9 +3,11 @@
  * selected changes out of them, newest first.
  */
 import type { UndoOptions } from '@radondb/api/agent-protocol';
+import { isReservedSchema } from '@radondb/api/v1';
 import { EVENT_TYPE, type PackedRows } from '@radondb/mysql/binlog';
-import { type Mask, RowRules } from './row-rules.ts';
+import { RowRules } from './row-rules.ts';
 import type { RowStore } from './row-store.ts';
+import { type Mask, WHOLE_ROW } from './scope.ts';
 import type { StagedTable } from './staging.ts';
 
 const { WRITE_ROWS, UPDATE_ROWS, DELETE_ROWS } = EVENT_TYPE;
@@ -18,7 +20,7 @@ interface Effect {
   readonly added: number;
 }
 
-interface RowChange {
+export interface RowChange {
   readonly from: Buffer | undefined;
   readonly to: Buffer | undefined;
 }
@@ -27,6 +29,7 @@ export class RowTracker {
   readonly store: RowStore;
   readonly #options: UndoOptions;
   readonly #rules: RowRules[] = [];
+  readonly #alwaysWritten: Mask[] = [];
 
   constructor(store: RowStore, options: UndoOptions) {
     this.store = store;
@@ -34,38 +37,55 @@ export class RowTracker {
   }
 
   addSelected(table: StagedTable, rows: PackedRows): void {
-    const rules = this.#rulesOf(table);
+    const rules = this.rulesOf(table);
     for (const change of changesOf(rows)) {
       let written = writtenBy(change, rules);
-      const [from, to] = effectsOf(change, rules).map(({ key, image, added }) => {
+      const effects = effectsOf(change, rules);
+      // The records of an undo that are gone have been replaced by those of a later one.
+      const canBeNew =
+        table.key !== null && effects.length === 1 && !isReservedSchema(table.schema);
+      const [from, to] = effects.map(({ key, image, added }) => {
         const known = this.store.current(table.index, key);
         const copies = table.key === null ? (known?.copies ?? 0) + added : Number(added >= 0);
+        const isNew = canBeNew && (known?.isNew ?? added > 0);
         written |= known?.written ?? 0n;
         if (known === undefined)
-          return this.store.addCurrent(table.index, key, { image, copies, written });
-        this.store.setCurrent({ id: known.id, image, copies, written });
+          return this.store.addCurrent(table.index, key, { image, copies, written, isNew });
+        this.store.setCurrent({ id: known.id, image, copies, written, isNew });
         return known.id;
       });
       if (from !== undefined && to !== undefined) this.store.link(from, to);
     }
   }
 
-  /** Finds the conflicts that the values alone would hide, such as a row that was deleted and inserted again. */
+  /**
+   * Finds the conflicts that the values alone would hide, such as a row that was deleted and inserted again.
+   * @param cancelledOf the columns of a change that an undo has reverted, or that belong to an undo
+   */
   async addOther(
     table: StagedTable,
     rows: PackedRows,
-    isCancelled: () => Promise<boolean>,
+    cancelledOf: (change: RowChange) => Promise<Mask>,
   ): Promise<void> {
-    const rules = this.#rulesOf(table);
+    const rules = this.rulesOf(table);
     for (const change of changesOf(rows))
       for (const { key, image, added } of effectsOf(change, rules)) {
         const known = this.store.current(table.index, key);
         if (known === undefined) continue;
-        const overwrites = added !== 0 || (writtenBy(change, rules) & known.written) !== 0n;
-        if (overwrites && !(await isCancelled())) this.store.addConflict(known);
+        const written = added === 0 ? writtenBy(change, rules) : WHOLE_ROW;
+        const overwritten = added === 0 ? written & known.written : WHOLE_ROW;
+        const cause = overwritten && overwritten & ~(await cancelledOf(change));
+        if (cause !== 0n) this.store.addConflict(known, cause);
+        this.#alwaysWritten[table.index] = this.alwaysWritten(table) & written;
         const copies = table.key === null ? known.copies : Number(added >= 0);
-        this.store.setCurrent({ ...known, image, copies });
+        const isNew = known.isNew && (added === 0 || change.to === undefined);
+        this.store.setCurrent({ ...known, image, copies, isNew });
       }
+  }
+
+  /** The columns that every update of the affected rows by others has written. */
+  alwaysWritten({ index }: StagedTable): Mask {
+    return this.#alwaysWritten[index] ?? WHOLE_ROW;
   }
 
   /** @param inverse of a selected event. They must come newest first. */
@@ -88,9 +108,10 @@ export class RowTracker {
 
   #plan(table: StagedTable, { from, to }: RowChange): void {
     const { store } = this;
-    const rules = this.#rulesOf(table);
+    const rules = this.rulesOf(table);
     const logged = (from ?? to) as Buffer;
     const row = store.target(table.index, rules.keyOf(logged));
+    if (row.isGone) return;
     const expected = { id: row.id, image: logged, copies: Number(from !== undefined) };
     // The row that the step leaves: undefined after a delete, and null after a conflict.
     let result: Buffer | null | undefined = to;
@@ -112,14 +133,14 @@ export class RowTracker {
     });
   }
 
-  #rulesOf(table: StagedTable): RowRules {
+  rulesOf(table: StagedTable): RowRules {
     const rules = this.#rules[table.index] ?? new RowRules(table, this.#options);
     this.#rules[table.index] = rules;
     return rules;
   }
 }
 
-function* changesOf({ type, images }: PackedRows): Generator<RowChange> {
+export function* changesOf({ type, images }: PackedRows): Generator<RowChange> {
   for (let at = 0; at < images.length; )
     yield {
       from: type === WRITE_ROWS ? undefined : images[at++],

@@ -6,7 +6,7 @@ import { isReservedSchema } from '@radondb/api/v1';
 import type { ServerLogin } from '@radondb/mysql/client';
 import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { findDroppedCascade, followCascades, updatedColumns } from './cascades.ts';
-import { Changes, nameOf, type SpooledEvent } from './changes.ts';
+import { Changes, countChanges, nameOf, type SpooledEvent } from './changes.ts';
 import { Collector } from './collector.ts';
 import { sampleDifferences } from './compare.ts';
 import { positionOf } from './definition.ts';
@@ -14,10 +14,12 @@ import { UndoRefusal } from './errors.ts';
 import { describeKey, type ForeignKey, readForeignKeys } from './foreign-keys.ts';
 import { History, type HistoryPlace } from './history.ts';
 import { PlannedReversal } from './planned-reversal.ts';
-import { Records } from './records.ts';
+import { Portions } from './portions.ts';
+import { Records, type SelectedTransaction } from './records.ts';
 import { exactReversal, type Reversal } from './reversal.ts';
 import { RowStore } from './row-store.ts';
 import { RowTracker } from './row-tracker.ts';
+import { bit } from './scope.ts';
 import { type LoggedEvent, Selection } from './selection.ts';
 import { type ApplierSession, IN_SERVER_ZONE, IN_UTC, openApplier } from './session.ts';
 import { createSideTables, saveConflicts } from './side-tables.ts';
@@ -40,14 +42,26 @@ const SAMPLES = 3;
 
 /** One undo at a time can run on a server. The caller drops the working tables. @throws SqlError */
 export async function undoTransactions(request: Request, place: UndoPlace): Promise<UndoResult> {
-  const { gtid, mode, options = {} } = request;
+  const result = await attempt(request, place, false);
+  if (result.tables.every((it) => it.conflicts === 0 || it.conflictColumns !== undefined))
+    return result;
+  // The plain inverse only sees that rows differ. The log shows why, and whether that matters.
+  const tracked = await attempt(request, place, true);
+  return tracked.outcome === 'refused' ? result : tracked;
+}
+
+async function attempt(request: Request, place: UndoPlace, tracks: boolean): Promise<UndoResult> {
+  const { gtid, mode } = request;
   const { temporaryFolder: folder } = place;
   const selection = new Selection({ ...(gtid && { gtids: gtid }), ...request.selection });
+  const options = { ...request.options, ...(selection.splitsRows && { merge: true }) };
   await using session = await openApplier(place.login, place.signal);
   const { sql } = session;
   const records = new Records(sql);
   const selectsUndone = mode === 'side-tables';
-  const repeated = selectsUndone ? null : await findEarlierUndo(records, selection.single);
+  const { single } = selection;
+  const isResumed = single !== null && (await records.partsOf(single)).length > 0;
+  const repeated = selectsUndone || isResumed ? null : await findEarlierUndo(records, single);
   if (repeated !== null) return repeated;
   const requireRoom = async (bytes: number, factor = 2): Promise<void> => {
     if (!(await place.hasRoom(factor * bytes)))
@@ -59,14 +73,15 @@ export async function undoTransactions(request: Request, place: UndoPlace): Prom
     requireRoom(bytes, ROOM_FACTOR[collector.isTracking ? 'planned' : 'exact']),
   );
   await using undecided = await Spool.open<LoggedEvent>(folder, requireRoom);
-  await using gtids = await Spool.open<string>(folder, requireRoom);
+  await using gtids = await Spool.open<SelectedTransaction>(folder, requireRoom);
   using store = new RowStore(folder);
   const tracker = new RowTracker(store, options);
   const changes = new Changes(events, Number(await sql.value('SELECT @@max_allowed_packet')));
-  const parts = { selection, records, changes, tracker, gtids };
+  const portions = new Portions(records, tracker);
+  const parts = { selection, records, changes, tracker, portions, gtids };
   const isTracking =
     mode !== 'side-tables' &&
-    Boolean(selection.single === null || options.merge || options.skipConflicts);
+    Boolean(tracks || isResumed || single === null || options.merge || options.skipConflicts);
   const collector: Collector = new Collector(
     { ...parts, sql, undecided, selectsUndone },
     isTracking,
@@ -74,17 +89,16 @@ export async function undoTransactions(request: Request, place: UndoPlace): Prom
   const undo = new Undo({ ...parts, place, options, session, collector });
   try {
     await undo.read();
-    if (collector.selected === undefined && collector.undone.count > 0)
-      return { ...undo.result('already-undone'), time: collector.undone.time };
-    undo.requireSelected(request.selection?.expected);
     if (mode !== 'side-tables') await undo.requireLoggedCascades();
+    if (collector.selected === undefined && collector.undone.count > 0)
+      return { ...undo.result('already-undone'), ...alreadyUndone(collector.undone) };
+    undo.requireSelected(request.selection?.expected);
     await events.flush();
     await using loader = await openApplier(place.login, place.signal);
     const reversal = await undo.decode(loader);
     if (mode === 'side-tables') return await undo.copy();
     if (mode === 'apply') return await undo.apply(reversal);
-    await reversal.check();
-    return undo.result('possible');
+    return await undo.check(reversal);
   } catch (error) {
     if (!(error instanceof UndoRefusal)) throw error;
     await sql.run('ROLLBACK');
@@ -96,8 +110,14 @@ async function findEarlierUndo(records: Records, gtid: string | null): Promise<U
   if (gtid === null) return null;
   const time = await records.undoneAt(gtid);
   if (time === '') return null;
-  const isPartial = await records.isPartial(gtid);
-  return { outcome: 'already-undone', time, tables: [], ...(isPartial && { partlyUndone: 1 }) };
+  const partly = Number(await records.isPartial(gtid));
+  return { outcome: 'already-undone', tables: [], ...alreadyUndone({ time, partly }) };
+}
+
+/** With a cause, every release of the CLI exits with 1. */
+function alreadyUndone({ time, partly }: { time: string; partly: number }): Partial<UndoResult> {
+  const cause = 'an undo of 0.4.0 has skipped rows without recording them';
+  return { time, ...(partly > 0 && { partlyUndone: partly, cause }) };
 }
 
 interface UndoParts {
@@ -108,7 +128,8 @@ interface UndoParts {
   readonly records: Records;
   readonly changes: Changes;
   readonly tracker: RowTracker;
-  readonly gtids: Spool<string>;
+  readonly portions: Portions;
+  readonly gtids: Spool<SelectedTransaction>;
   readonly collector: Collector;
 }
 
@@ -142,24 +163,36 @@ class Undo {
     const { collector, options } = this.#parts;
     const count = collector.selected?.count;
     if (count === undefined) throw new UndoRefusal('no transaction that changed rows matches it');
-    if (this.#tables.length === 0) throw new UndoRefusal('it changed no rows');
+    if (this.#tables.every((it) => countChanges(it) === 0))
+      throw new UndoRefusal('it changed no rows');
     if (count !== (expected ?? count))
       throw new UndoRefusal(
         `it now has ${count} transactions, and the confirmed plan had ${expected}`,
+        'refused',
+        {},
       );
-    for (const name of options.autoColumns ?? [])
-      if (this.#tables.every((it) => positionOf(it, name) < 0))
-        throw new UndoRefusal(`none of its tables has the column ${quoteName(name)}`);
+    const named = options.autoColumns ?? [];
+    const known = named.filter((name) => this.#tables.some((it) => positionOf(it, name) >= 0));
+    const unknown = named.find((it) => !known.includes(it));
+    // The column can belong to a table that an earlier undo has finished.
+    if (unknown !== undefined && collector.undone.count + collector.resumed === 0)
+      throw new UndoRefusal(`none of its tables has the column ${quoteName(unknown)}`, 'refused', {
+        options: { autoColumns: known },
+      });
   }
 
   async requireLoggedCascades(): Promise<void> {
     const { session, collector, options } = this.#parts;
     if (options.ignoreCascades) return;
     const [key] = this.#cascades;
-    const cause = key
-      ? `${describeKey(key)} cascades, and the server has not logged the rows that the cascade changed`
-      : await findDroppedCascade(session.sql, this.#tables, collector.ddl);
-    if (cause !== null) throw new UndoRefusal(cause);
+    const [hidden] = collector.cascades.values();
+    let cause = await findDroppedCascade(session.sql, this.#tables, collector.ddl);
+    if (hidden)
+      cause = `the transaction ${hidden.gtid} changed ${nameOf(hidden.from)}, which cascades to ${nameOf(hidden.to)}, and the server has not logged the rows that the cascade changed`;
+    if (key)
+      cause = `${describeKey(key)} cascades, and the server has not logged the rows that the cascade changed`;
+    const retry = collector.selected && { options: { ignoreCascades: true } };
+    if (cause !== null) throw new UndoRefusal(cause, 'refused', retry);
   }
 
   async decode(loader: ApplierSession): Promise<Reversal> {
@@ -171,7 +204,7 @@ class Undo {
     await Promise.allSettled(loads);
     await Promise.all(loads);
     const reversal = await this.#prepareReversal(loader);
-    for (const table of this.#tables) {
+    for (const table of this.#tables.filter((it) => countChanges(it) > 0)) {
       const { schema, name, counts } = table;
       const samples = await sampleDifferences(session.sql, table, SIDES, SAMPLES);
       this.#reports.set(table, {
@@ -193,16 +226,21 @@ class Undo {
     place.report('Creating the side tables');
     const objects = await createSideTables(
       session.sql,
-      this.#tables.filter(isOfUser),
+      [...this.#reports.keys()].filter(isOfUser),
       this.#number,
     );
     return { ...this.result('copied'), objects };
   }
 
+  async check(reversal: Reversal): Promise<UndoResult> {
+    await reversal.check(await readForeignKeys(this.#parts.session.sql, this.#tables));
+    return await this.#withEffects(reversal, 'possible');
+  }
+
   async apply(reversal: Reversal): Promise<UndoResult> {
-    const { place, session, records, gtids } = this.#parts;
+    const { place, session, records, gtids, selection, options, portions } = this.#parts;
     const { sql } = session;
-    await records.createTable();
+    await records.createTables(selection.isNarrow || options.skipConflicts === true);
     await sql.run(`SET ${IN_SERVER_ZONE}`);
     await sql.run('BEGIN');
     await records.add(gtids);
@@ -214,13 +252,14 @@ class Undo {
     await this.requireLoggedCascades();
     await reversal.apply(await readForeignKeys(sql, this.#tables));
     const objects = await this.#saveSkipped();
-    if (objects !== undefined) await records.markPartial(gtids);
+    await records.markPartial(gtids, selection.scope, portions.skippedRows(this.#tables));
+    const result = await this.#withEffects(reversal, 'undone');
     place.report('Committing the transaction');
     await sql.run('COMMIT');
-    return { ...this.result('undone'), ...(objects && { objects }) };
+    return { ...result, ...(objects && { objects }) };
   }
 
-  async refused({ outcome, message }: UndoRefusal): Promise<UndoResult> {
+  async refused({ outcome, message, retry }: UndoRefusal): Promise<UndoResult> {
     const { tables, named } = this.#parts.changes;
     await this.#followCascades();
     const result = this.result(outcome);
@@ -229,12 +268,15 @@ class Undo {
         .filter(isOfUser)
         .map(({ schema, name }) => ({ schema, ...(name && { name }) })),
     );
-    return { ...result, cause: message, objects };
+    return { ...result, cause: message, objects, ...(retry && { retry }) };
   }
 
   result(outcome: UndoResult['outcome']): UndoResult {
-    const { selected, undone, ddl } = this.#parts.collector;
-    const cascadedTo = distinct(this.#cascades.map(({ child }) => ddl.formerName(child)));
+    const { selected, undone, ddl, cascades, earliest, resumed, leftOut } = this.#parts.collector;
+    const cascadedTo = distinct([
+      ...this.#cascades.map(({ child }) => ddl.formerName(child)),
+      ...[...cascades.values()].map(({ to }) => to),
+    ]);
     return {
       outcome,
       ...(selected && {
@@ -248,9 +290,26 @@ class Undo {
       }),
       ...(undone.count > 0 && { alreadyUndone: undone.count }),
       ...(undone.partly > 0 && { partlyUndone: undone.partly }),
+      ...(resumed > 0 && { resumed }),
+      ...(leftOut.size > 0 && { leftOut: [...leftOut.values()] }),
+      ...(earliest && earliest !== String(selected?.first.gtid) && { restoreBefore: earliest }),
       tables: [...this.#reports.values()].filter(isOfUser),
       ...(cascadedTo.length > 0 && { cascadedTo }),
     };
+  }
+
+  async #withEffects(reversal: Reversal, outcome: UndoResult['outcome']): Promise<UndoResult> {
+    for (const [table, report] of this.#reports) {
+      const { deliberate } = this.#parts.tracker.rulesOf(table);
+      const columns = table.columns
+        .filter(
+          (it, at) =>
+            table.updatedColumns.has(at) && !it.isAutomatic && (deliberate & bit(at)) !== 0n,
+        )
+        .map(({ name }) => name);
+      report.effects = { ...(await reversal.effectsOn(table)), columns };
+    }
+    return { ...this.result(outcome), ...(reversal.remedy && { retry: reversal.remedy }) };
   }
 
   /** That of the first GTID, for the names of side tables. */
@@ -259,7 +318,7 @@ class Undo {
   }
 
   async #prepareReversal(loader: ApplierSession): Promise<Reversal> {
-    const { place, session, changes, collector, tracker, options } = this.#parts;
+    const { place, session, changes, collector, tracker, options, selection } = this.#parts;
     const parts = {
       session,
       changes,
@@ -272,7 +331,8 @@ class Undo {
       ...parts,
       loader,
       tracker,
-      skipsConflicts: options.skipConflicts === true,
+      options,
+      wanted: selection.wanted,
       catchUp: () => this.#catchUp(),
       untilVisible: async () => {
         await session.sql.run(

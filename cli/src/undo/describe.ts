@@ -1,15 +1,21 @@
 /** The output of `radondb undo`. Pure. */
 import type { UndoResult, UndoSample, UndoTable } from '@radondb/api/agent-protocol';
-import { printable, quoteName } from '@radondb/mysql/sql';
-import { count } from '@radondb/runtime';
-import { quote } from '../context.ts';
+import { printable } from '@radondb/mysql/sql';
 import { renderTable } from '../output/table.ts';
-import { allArguments, selectionArguments, singleOf, type UndoFlags } from './request.ts';
+import { count } from '@radondb/runtime';
+import {
+  guessRetry,
+  nameOf,
+  restoreAdvice,
+  retryAdvice,
+  type Subject,
+  sideTablesAdvice,
+  undoLine,
+} from './advice.ts';
+import { describeEffects } from './effects.ts';
+import { singleOf, type UndoFlags } from './request.ts';
 
-type Subject = Readonly<Record<'command' | 'place' | 'name', string>>;
-type Target = NonNullable<UndoResult['objects']>[number];
-
-export function describeRows(flags: UndoFlags, result: UndoResult): string {
+export function describePlan(subject: Subject, flags: UndoFlags, result: UndoResult): string {
   const { tables } = result;
   if (tables.length === 0) return '';
   const state = (text = '(no row)'): string => text || '(exists)';
@@ -23,6 +29,10 @@ export function describeRows(flags: UndoFlags, result: UndoResult): string {
     ...[it.inserted, it.updated, it.deleted].map(String),
     ...(isSet ? [it.updatedColumns?.join(', ') || '-'] : []),
   ]);
+  const effects = [
+    ...describeEffects(subject, flags, result),
+    ...(result.outcome === 'possible' ? planNotes(subject, flags, result) : []),
+  ];
   const conflicts = samples((it) => it.conflictSamples);
   const total = tables.reduce((sum, it) => sum + it.conflicts, 0);
   return [
@@ -41,14 +51,38 @@ export function describeRows(flags: UndoFlags, result: UndoResult): string {
       ['KEY', 'AFTER', 'NOW'],
       conflicts,
     ),
+    section(
+      'Conflicts by column:',
+      ['COLUMN', 'ROWS'],
+      tables.flatMap((it) =>
+        (it.conflictColumns ?? []).map(({ name, rows }) => [nameOf(it), name, String(rows)]),
+      ),
+    ),
+    effects.length > 0 ? `${effects.map(printable).join('\n')}\n\n` : '',
   ].join('');
 }
 
-function titleOf({ gtid }: UndoFlags, { time, transactions, alreadyUndone }: UndoResult): string {
+/** What the user must know before the question. */
+function planNotes(subject: Subject, flags: UndoFlags, result: UndoResult): string[] {
+  const skipped = skippedIn(result);
+  return [
+    ...(skipped > 0 ? [`${count(skipped, 'row')} with conflicts would be skipped.`] : []),
+    ...retryAdvice(subject, flags, result.retry),
+    ...cascadeNote(subject, flags, result),
+  ];
+}
+
+function titleOf({ gtid }: UndoFlags, result: UndoResult): string {
+  const { time, transactions, alreadyUndone, resumed } = result;
   const { count: selected = 1, first = gtid, last, lastTime } = transactions ?? {};
-  const note = alreadyUndone
-    ? `Leaving out ${count(alreadyUndone, 'transaction')} that an earlier undo has reverted.\n`
-    : '';
+  const note = [
+    alreadyUndone
+      ? `Leaving out ${count(alreadyUndone, 'transaction')} that an earlier undo has reverted.\n`
+      : '',
+    resumed
+      ? `Continuing with ${count(resumed, 'transaction')} that an earlier undo has reverted in part.\n`
+      : '',
+  ].join('');
   return selected === 1
     ? `${note}Transaction ${first}, committed at ${time}:`
     : `${note}First: ${first} at ${time}\nLast:  ${last} at ${lastTime}\n${count(selected, 'transaction')}:`;
@@ -60,117 +94,81 @@ function section(title: string, header: readonly string[], rows: readonly string
   return `${[title, ...renderTable(['TABLE', ...header], cells)].join('\n')}\n\n`;
 }
 
-export function undoLine({ command, name, place }: Subject, args: readonly string[]): string {
-  return `  ${command} undo ${name} ${args.join(' ')}${place}`;
+/** Whether the command has changed nothing, although rows are still wrong. */
+export function isRefusal({ outcome, cause, partlyUndone }: UndoResult): boolean {
+  return cause !== undefined || (outcome === 'already-undone' && partlyUndone !== undefined);
 }
 
 export function describeOutcome(subject: Subject, flags: UndoFlags, result: UndoResult): string {
   const { name } = subject;
-  const { outcome, tables, time, cause, objects = [], cascadedTo = [] } = result;
+  const { outcome, tables, time, cause, objects = [], retry } = result;
   const rows = tables.reduce((sum, it) => sum + it.inserted + it.updated + it.deleted, 0);
-  const skipped = tables.reduce((sum, it) => sum + it.conflicts, 0);
-  const what = singleOf(flags) ?? 'the selection';
-  const refusal = `Cannot undo ${what}: ${cause}. Nothing was changed.`;
-  const gtid = result.transactions?.first ?? what;
+  const skipped = skippedIn(result);
+  const refusal = `Cannot undo ${singleOf(flags) ?? 'the selection'}: ${cause}. Nothing was changed.`;
   const created = objects.map((it) => `  ${nameOf(it)}`);
-  const cascades =
-    cascadedTo.length === 0
-      ? []
-      : [
-          `This does not include the rows that cascades may have changed in ${cascadedTo.map(nameOf).join(', ')}.`,
-          ...restoreAdvice(subject, flags, gtid, [...tables, ...cascadedTo]),
-        ];
+  const cascades = cascadeNote(subject, flags, result);
+  const partial = partialNote(subject, flags, result);
+  const again = retryAdvice(subject, flags, retry);
+  const restore = restoreAdvice(subject, flags, restorePoint(flags, result), objects);
   const lines: Record<UndoResult['outcome'], readonly string[]> = {
     possible: [
+      ...partial,
       skipped > 0
-        ? `${count(skipped, 'row')} would be skipped. To revert the others, run the command without --dry-run.`
-        : `None of these rows has ${flags.merge ? 'a conflict' : 'changed since'}. To revert them, run the command without --dry-run.`,
-      ...cascades,
+        ? 'To revert the rows without conflicts, run:'
+        : `None of these rows has ${flags.merge || flags.onlySelected ? 'a conflict' : 'changed since'}. To revert them, run:`,
+      undoLine(subject, { ...flags, dryRun: false }),
     ],
     undone: [
       skipped > 0
         ? `${name}: Skipped ${count(skipped, 'row')} with conflicts, and reverted all others. These tables have the skipped rows from before and after the changes:`
         : `${name}: Reverted ${count(rows, 'row change')} in ${count(tables.length, 'table')}.`,
       ...created,
+      ...again,
       ...cascades,
+      ...partial,
     ],
     'already-undone': [
       `${name}: ${singleOf(flags) ?? 'The selection'} was already ${result.partlyUndone ? 'partly ' : ''}undone at ${time}. Nothing was changed.`,
+      ...partial,
     ],
     copied: [
       `${name}: Created these side tables. Drop them after the repair.`,
       ...created,
       ...cascades,
     ],
-    conflict: [refusal, ...conflictAdvice(subject, flags, result)],
-    refused: [refusal, ...restoreAdvice(subject, flags, gtid, objects)],
+    conflict: [
+      refusal,
+      ...retryAdvice(subject, flags, retry ?? guessRetry(flags, result)),
+      ...sideTablesAdvice(subject, flags),
+    ],
+    // Ignoring a cascade can leave rows lost, so it is not the first choice.
+    refused: [refusal, ...(retry?.options?.ignoreCascades ? [...restore, ...again] : [...again, ...restore])],
   };
-  return [...lines[outcome], ...partialNote(result)].map(printable).join('\n');
+  return lines[outcome].map(printable).join('\n');
 }
 
-function partialNote({ partlyUndone }: UndoResult): string[] {
+function skippedIn({ tables }: UndoResult): number {
+  return tables.reduce((sum, it) => sum + it.conflicts, 0);
+}
+
+function restorePoint(flags: UndoFlags, result: UndoResult): string | null {
+  return result.restoreBefore ?? result.transactions?.first ?? singleOf(flags);
+}
+
+function cascadeNote(subject: Subject, flags: UndoFlags, result: UndoResult): string[] {
+  const { tables, cascadedTo = [] } = result;
+  if (cascadedTo.length === 0) return [];
+  return [
+    `This does not include the rows that cascades may have changed in ${cascadedTo.map(nameOf).join(', ')}.`,
+    ...restoreAdvice(subject, flags, restorePoint(flags, result), [...tables, ...cascadedTo]),
+  ];
+}
+
+function partialNote(subject: Subject, flags: UndoFlags, { partlyUndone }: UndoResult): string[] {
   if (!partlyUndone) return [];
   return [
-    `The earlier undo of ${count(partlyUndone, 'transaction')} was partial: it skipped rows with conflicts.`,
-    'Repair them with SQL from the tables TABLE_skipped_before_N and TABLE_skipped_after_N, which it created beside each affected table.',
+    `The earlier undo of ${count(partlyUndone, 'transaction')} was partial: it skipped rows with conflicts, and the agent of 0.4.0 cannot record which.`,
+    'They are in the tables TABLE_skipped_before_N and TABLE_skipped_after_N, which it created beside each affected table.',
+    ...sideTablesAdvice(subject, flags),
   ];
-}
-
-function conflictAdvice(subject: Subject, flags: UndoFlags, { tables }: UndoResult): string[] {
-  const canMerge =
-    !flags.merge && tables.some((it) => it.conflicts > 0 && it.updated + it.inserted > 0);
-  const withFlag = (flag: UndoFlags): string =>
-    undoLine(subject, allArguments({ ...flags, ...flag }));
-  const lines: string[] = [];
-  if (canMerge)
-    lines.push(
-      'To revert only the columns that it changed, and keep later changes to the others, run:',
-      withFlag({ merge: true }),
-    );
-  else if (!flags.skipConflicts)
-    lines.push(
-      'To revert the other rows, and save those with conflicts, run:',
-      withFlag({ skipConflicts: true }),
-    );
-  return [
-    ...lines,
-    'To get the earlier rows for a repair with SQL, run:',
-    undoLine(subject, [...selectionArguments(flags), '--side-tables']),
-  ];
-}
-
-/** All tables share one command, because each command restores the whole backup. */
-function restoreAdvice(
-  { command, name, place }: Subject,
-  { identitySecret }: UndoFlags,
-  gtid: string,
-  objects: readonly Target[],
-): string[] {
-  if (objects.length === 0) return [];
-  const identity =
-    identitySecret === undefined ? '' : ` --identity-secret ${quote(identitySecret)}`;
-  const line = (what: string, copy: string): string =>
-    `  ${command} restore ${name} ${what} --before-gtid ${gtid} ${copy}${identity}${place}`;
-  const flagOf = (it: Target): string =>
-    `--${it.name === undefined ? 'database' : 'table'} ${quote(nameOf(it))}`;
-  const alone = (it: Target): string =>
-    line(
-      flagOf(it),
-      `--as ${quote(nameOf({ schema: `${(it.name ?? it.schema).slice(0, 57)}_before` }))}`,
-    );
-  const tables = [...new Set(objects.filter((it) => it.name !== undefined).map(flagOf))];
-  const lines =
-    tables.length > 1
-      ? [
-          line(tables.join(' '), `--suffix _before_${gtid.split(':').at(-1)}`),
-          ...objects.filter((it) => it.name === undefined).map(alone),
-        ]
-      : objects.map(alone);
-  return ['To get the earlier rows from a backup, run:', ...new Set(lines)];
-}
-
-/** As `--table` and `--database` accept it. */
-function nameOf({ schema, name }: Target): string {
-  const parts = name === undefined ? [schema] : [schema, name];
-  return parts.map((it) => (/^\w+$/.test(it) ? it : quoteName(it))).join('.');
 }

@@ -1,6 +1,6 @@
 /** Turns the options of `radondb undo` into a request, and back into a command line. Pure. */
 import { formatTimeUs } from '@radondb/api';
-import type { UndoOptions, UndoRequest } from '@radondb/api/agent-protocol';
+import type { UndoKind, UndoOptions, UndoRequest, UndoSelection } from '@radondb/api/agent-protocol';
 import { GTID_PATTERN } from '@radondb/api/v1';
 import { parseName } from '@radondb/transfer/names';
 import { quote } from '../context.ts';
@@ -8,30 +8,40 @@ import { UsageError } from '../exit-codes.ts';
 
 export interface UndoFlags extends Omit<UndoOptions, 'autoColumns'> {
   readonly gtid?: string;
-  readonly table?: string;
-  readonly column?: string;
+  readonly table?: string[];
+  readonly column?: string[];
+  readonly kind?: UndoKind[];
+  readonly onlySelected?: boolean;
   /** Unix microseconds. */
   readonly since?: number;
   readonly until?: number;
   readonly autoColumn?: string[];
   readonly identitySecret?: string;
+  readonly dryRun?: boolean;
+  readonly sideTables?: boolean;
 }
 
 export type Wanted = Pick<UndoRequest, 'gtid' | 'selection' | 'options'>;
 
 /** The GTID, if the flags name one transaction and nothing else. */
-export function singleOf({ gtid = '', table, since }: UndoFlags): string | null {
-  return new RegExp(GTID_PATTERN).test(gtid) && (table ?? since) === undefined ? gtid : null;
+export function singleOf({ gtid = '', table, since, kind }: UndoFlags): string | null {
+  return new RegExp(GTID_PATTERN).test(gtid) && (table ?? since ?? kind) === undefined
+    ? gtid
+    : null;
 }
 
-/** It has the form that agents of 0.3.0 accept whenever that says everything. @throws UsageError */
+/** It has the form that the oldest agents accept which understand all of it. @throws UsageError */
 export function wantedOf(flags: UndoFlags): Wanted {
-  const { gtid, table, column, merge, autoColumn, skipConflicts, ignoreCascades } = flags;
+  const { gtid, table, column, kind, onlySelected } = flags;
+  const { merge, autoColumn, skipConflicts, ignoreCascades } = flags;
   const period = periodOf(flags);
   if (gtid === undefined && (table === undefined || period === undefined))
     throw new UsageError('Specify --gtid SET, or --table DB.TABLE with --since and --until');
   if (column !== undefined && table === undefined)
     throw new UsageError('--column requires --table');
+  if (onlySelected && table === undefined) throw new UsageError('--only-selected requires --table');
+  if (column !== undefined && kind?.includes('update') === false)
+    throw new UsageError('--column selects updates, so --kind must include update');
   if (autoColumn && !merge) throw new UsageError('--auto-column requires --merge');
   const options = {
     ...(merge && { merge }),
@@ -43,14 +53,23 @@ export function wantedOf(flags: UndoFlags): Wanted {
   if (single !== null && Object.keys(options).length === 0) return { gtid: single };
   const selection = {
     ...(gtid !== undefined && { gtids: gtid }),
-    ...(table !== undefined && { table: tableOf(table) }),
-    ...(column !== undefined && { column }),
+    ...namesOf(flags),
+    ...(kind && { kinds: kind }),
+    ...(onlySelected && { onlySelected }),
     ...(period && { period }),
   };
   return { selection, options };
 }
 
-function tableOf(text: string): { schema: string; name: string } {
+/** An agent of 0.4.0 accepts one table and one column, and rejects lists. */
+function namesOf({ table = [], column, kind, onlySelected }: UndoFlags): UndoSelection {
+  const tables = table.map(tableOf);
+  if (tables.length > 1 || (column ?? []).length > 1 || kind || onlySelected)
+    return { table: tables, ...(column && { column }) };
+  return { ...(tables[0] && { table: tables[0] }), ...(column && { column: String(column[0]) }) };
+}
+
+export function tableOf(text: string): { schema: string; name: string } {
   const [schema, name] = parseName(text);
   if (name === undefined) throw new UsageError('--table must be DB.TABLE');
   return { schema, name };
@@ -58,7 +77,6 @@ function tableOf(text: string): { schema: string; name: string } {
 
 function periodOf({ since, until }: UndoFlags): { sinceUs: number; untilUs: number } | undefined {
   if (since === undefined && until === undefined) return undefined;
-  // With an open end, repeating the command would revert the correct writes that followed it.
   if (since === undefined || until === undefined)
     throw new UsageError('A period needs both --since and --until');
   if (since > until) throw new UsageError('--since must not be later than --until');
@@ -70,6 +88,8 @@ export function selectionArguments({
   gtid,
   table,
   column,
+  kind,
+  onlySelected,
   since,
   until,
   identitySecret,
@@ -80,13 +100,17 @@ export function selectionArguments({
     gtid,
     table,
     column,
+    kind,
     since: time(since),
     until: time(until),
     'identity-secret': identitySecret,
   };
-  return Object.entries(values).flatMap(([flag, value]) =>
-    value === undefined ? [] : `--${flag} ${quote(value)}`,
-  );
+  return [
+    ...Object.entries(values).flatMap(([flag, value = []]) =>
+      [value].flat().map((it) => `--${flag} ${quote(it)}`),
+    ),
+    ...(onlySelected ? ['--only-selected'] : []),
+  ];
 }
 
 export function allArguments(flags: UndoFlags): string[] {

@@ -7,7 +7,7 @@ import { isForbidden } from '@radondb/kube';
 import { SourceError, withSecrets } from '@radondb/kube/clusters';
 import { count, messageOf } from '@radondb/runtime';
 import { canConfirm, confirm } from '../confirm.ts';
-import { EXIT, NotDoneError } from '../exit-codes.ts';
+import { EXIT, NotDoneError, UsageError } from '../exit-codes.ts';
 import { agentOf, withAgent } from '../kube/agent.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -16,13 +16,14 @@ import type { Terminal } from '../terminal.ts';
 import { withProgress } from '../transfer/progress.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 import { proxyOf } from '../with-endpoint.ts';
-import { describeOutcome, describeRows, undoLine } from './describe.ts';
-import { allArguments, type UndoFlags, type Wanted } from './request.ts';
+import { undoLine } from './advice.ts';
+import { describeOutcome, describePlan, isRefusal } from './describe.ts';
+import type { UndoFlags, Wanted } from './request.ts';
 
 export interface UndoOptions extends UndoFlags {
   readonly wanted: Wanted;
-  readonly dryRun?: boolean;
-  readonly sideTables?: boolean;
+  /** --until was omitted, and is the time at which the command started. */
+  readonly isOpenEnded: boolean;
   readonly yes?: boolean;
   readonly localFolder: string;
 }
@@ -37,12 +38,18 @@ export async function undo(
   options: UndoOptions,
 ): Promise<void> {
   const { dryRun, sideTables, yes } = options;
+  const subject = { command: access.command, place: access.place, name };
+  // With an open end, repeating the command would revert the correct writes that followed it.
+  if (options.isOpenEnded && !dryRun)
+    throw new UsageError(
+      `A period needs both --since and --until. To see the changes up to now, run:\n${undoLine(subject, { ...options, dryRun: true })}`,
+    );
   const run = (mode: UndoRequest['mode'], wanted = options.wanted): Promise<UndoResult> =>
     askPrimary(access, terminal, name, { ...options, mode, wanted });
   const asks = !dryRun && !sideTables && !yes && canConfirm();
   const mode = sideTables ? 'side-tables' : 'apply';
   let result = await run(dryRun || asks ? 'dry-run' : mode);
-  terminal.out(describeRows(options, result));
+  terminal.out(describePlan(subject, options, result));
   if (asks && result.outcome === 'possible') {
     const expected = result.transactions?.count ?? 1;
     await confirm(
@@ -53,14 +60,10 @@ export async function undo(
       'apply',
       selection && { ...options.wanted, selection: { ...selection, expected } },
     );
-    if (result.outcome === 'conflict') terminal.out(describeRows(options, result));
+    if (result.outcome === 'conflict') terminal.out(describePlan(subject, options, result));
   }
-  const outcome = describeOutcome(
-    { command: access.command, place: access.place, name },
-    options,
-    result,
-  );
-  if (result.cause !== undefined) throw new NotDoneError(outcome);
+  const outcome = describeOutcome(subject, options, result);
+  if (isRefusal(result)) throw new NotDoneError(outcome);
   terminal.out(`${outcome}\n`);
 }
 
@@ -72,9 +75,8 @@ async function askPrimary(
 ): Promise<UndoResult> {
   const { client, namespace, call, command, place } = access;
   const { wanted, mode } = options;
-  const again = undoLine({ command, place, name }, allArguments(options));
-  const unknown =
-    options.since === undefined ? `${UNKNOWN}.` : `${UNKNOWN} with the same period:\n${again}`;
+  const again = undoLine({ command, place, name }, options);
+  const unknown = `${UNKNOWN}:\n${again}`;
   const { pod: primary } = await proxyOf(access, name, 'primary');
   const cluster = await getCluster(access, name);
   const target = await agentOf(access, cluster, primary);
@@ -98,13 +100,15 @@ async function askPrimary(
   const request = { id: randomUUID(), ...wanted, mode, ...(source && { source }) };
   const explain = (error: unknown): never => {
     const code = error instanceof MemberError ? error.code : null;
-    // An agent of 0.3.0 rejects a request without `gtid`.
+    // An agent of 0.3.0 rejects a request without `gtid`, and one of 0.4.0 a list of tables.
     if (code === 'NOT_FOUND' || (code === 'PROTOCOL' && wanted.gtid === undefined))
       throw new NotDoneError(
-        `The agent of ${primary} is too old for this undo. To update it, run ${command} restart ${name}${place}`,
+        `The agent of ${primary} is too old for this undo, so nothing was changed. To update it, run:\n  ${command} restart ${name}${place}`,
       );
     if (code === 'NOT_PRIMARY')
-      throw new NotDoneError(`${primary} is no longer the primary. Run the command again`);
+      throw new NotDoneError(
+        `${primary} is no longer the primary. Run the command again:\n${again}`,
+      );
     if (mode === 'apply') terminal.err(`${unknown}\n`);
     throw error;
   };
