@@ -57,6 +57,24 @@ it('accepts an ALTER TABLE only if every clause is harmless', () => {
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
+it('accepts DDL before the selected rows only if it moves no column', () => {
+  const accepts = (text: string): boolean =>
+    new LaterDdl().add(statement(text), [
+      { schema: 'shop', name: 't', needsOnlyPositions: true },
+    ]) === null;
+  for (const clause of ["ADD `first` INT COMMENT ' AFTER '", 'MODIFY a BIGINT', 'ADD UNIQUE (a)'])
+    assert.equal(accepts(`ALTER TABLE t ${clause}`), true, clause);
+  for (const clause of [
+    'ADD c INT FIRST',
+    'MODIFY a INT AFTER b',
+    'DROP a',
+    'CHANGE a b INT',
+    'RENAME COLUMN a TO b',
+  ])
+    assert.equal(accepts(`ALTER TABLE t ADD z INT, ${clause}`), false, clause);
+  assert.equal(accepts('DROP TABLE t'), false);
+});
+
 it('refuses a new unique key in place of a primary key, and an exchange with a partition', () => {
   for (const text of [
     'CREATE UNIQUE INDEX u ON t (a)',

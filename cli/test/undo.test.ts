@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { describeOutcome } from '../src/undo/describe.ts';
+import { describeOutcome, describePlan, isRefusal } from '../src/undo/describe.ts';
 import { wantedOf } from '../src/undo/request.ts';
 
 const gtid = '3e11fa47-71ca-11e1-9e33-c80aa9429562:19';
@@ -22,27 +22,68 @@ it('omits the field that an earlier agent requires whenever that agent would ign
     { merge: true },
     { skipConflicts: true },
     { ignoreCascades: true },
-    { table: 'a.b' },
+    { kind: ['delete'] },
+    { table: ['a.b'] },
     { since: 0, until: 1 },
     { gtid: `${gtid}-20` },
   ])
     assert.equal(wantedOf({ gtid, ...flags }).gtid, undefined);
 });
 
+it('sends a list of tables, which 0.4.0 rejects, only with options that it would ignore', () => {
+  const isList = (flags) => Array.isArray(wantedOf({ gtid, ...flags }).selection.table);
+  assert.equal(isList({ table: ['a.b'], column: ['c'], merge: true }), false);
+  for (const flags of [
+    { kind: ['delete'] },
+    { table: ['a.b'], onlySelected: true },
+    { table: ['a.b', 'a.c'] },
+    { table: ['a.b'], column: ['c', 'd'] },
+  ])
+    assert.equal(isList(flags), true);
+});
+
+it('ends a dry run with the command for the same selection and place', () => {
+  const subject = { command: 'kubectl radondb', name: 'demo', place: ' -n shop --context prod' };
+  const flags = {
+    table: ['app.t', "app.`it's`"],
+    kind: ['delete'],
+    since: 0,
+    until: 1,
+    dryRun: true,
+  };
+  const result = { outcome: 'possible', tables: [TABLE], cascadedTo: [{ schema: 'b', name: 'c' }] };
+  assert.equal(
+    describeOutcome(subject, flags, result).split('\n').at(-1),
+    "  kubectl radondb undo demo --table app.t --table 'app.`it'\\''s`' --kind delete --since 1970-01-01T00:00:00.000000Z --until 1970-01-01T00:00:00.000001Z -n shop --context prod",
+  );
+});
+
+it('warns of other tables also with a conflict, and with the result of 0.4.0', () => {
+  const tables = [TABLE, { ...TABLE, name: 'payment', inserted: 412, updated: 0 }];
+  const plan = (outcome) => describePlan(SUBJECT, { gtid, table: ['app.t'] }, { outcome, tables });
+  assert.match(
+    plan('possible'),
+    /deletes up to 412 rows of app\.payment\nWarning: .* app\.payment,/,
+  );
+  assert.match(plan('conflict'), /Warning: .* app\.payment,.* --only-selected/);
+});
+
 it('refuses an incomplete selection', () => {
   for (const [flags, message] of [
-    [{ table: 'a.b' }, /Specify --gtid/],
-    [{ table: 'a.b', since: 1 }, /both --since and --until/],
-    [{ table: 'a.b', since: 2, until: 1 }, /later than/],
-    [{ gtid, table: 'a' }, /DB\.TABLE/],
-    [{ gtid, column: 'c' }, /requires --table/],
+    [{ table: ['a.b'] }, /Specify --gtid/],
+    [{ table: ['a.b'], since: 1 }, /both --since and --until/],
+    [{ table: ['a.b'], since: 2, until: 1 }, /later than/],
+    [{ gtid, table: ['a'] }, /DB\.TABLE/],
+    [{ gtid, column: ['c'] }, /requires --table/],
     [{ gtid, autoColumn: ['c'] }, /requires --merge/],
+    [{ gtid, onlySelected: true }, /requires --table/],
+    [{ gtid, table: ['a.b'], column: ['c'], kind: ['delete'] }, /must include update/],
   ])
     assert.throws(() => wantedOf(flags), message);
 });
 
 it('suggests a merge, and then skipping, with fixed times', () => {
-  const flags = { table: 'app.t', since: 0, until: 1 };
+  const flags = { table: ['app.t'], since: 0, until: 1 };
   const result = { outcome: 'conflict', tables: [TABLE] };
   assert.match(describeOutcome(SUBJECT, flags, result), /--until 1970\S+\.000001Z --merge$/m);
   assert.match(
@@ -54,6 +95,7 @@ it('suggests a merge, and then skipping, with fixed times', () => {
 it('says that an earlier undo was partial', () => {
   const result = { outcome: 'already-undone', tables: [], partlyUndone: 1 };
   assert.match(describeOutcome(SUBJECT, { gtid }, result), /partly undone.*_skipped_before_/s);
+  assert.equal(isRefusal(result), true);
 });
 
 it('says what an undo has left out', () => {

@@ -285,8 +285,9 @@ function upgradeCluster(commit) {
       await query(await account('orders'), "INSERT INTO orders VALUES (3, 1, 'new')");
 
       if (undoesSets) {
-        const again = await demo.ok('undo', 'demo', '--gtid', undone, '--table', 'app.prices');
-        assert.match(again, /already partly undone.*undo of 2 transactions was partial/s);
+        const again = await demo.run('undo', 'demo', '--gtid', undone, '--table', 'app.prices');
+        assert.equal(again.code, 1);
+        assert.match(again.err, /already partly undone.*undo of 2 transactions was partial/s);
         const prices = await query({}, 'SELECT price FROM prices ORDER BY id');
         assert.deepEqual(prices, [{ price: 10 }, { price: 25 }]);
       }

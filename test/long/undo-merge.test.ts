@@ -320,17 +320,32 @@ for (const [series, ...myCnf] of [['8.4'], ['9.7', 'innodb_native_foreign_keys=O
       assert.equal(await rows(), '1,1,7 2,2,7 3,3,7');
     });
 
-    it('reports a partial undo when it is repeated, until it is undone in turn', async () => {
+    it('finishes the rows that an undo has skipped', async () => {
       const gtid = await run(ACCIDENT);
       await run('UPDATE t SET b = 7 WHERE id = 2');
-      const logged = await server.logged(() => undone(gtid, { skipConflicts: true }));
+      await undone(gtid, { skipConflicts: true });
       for (const again of [gtid, { gtids: gtid, table: TABLE }])
-        assert.equal((await refused(again, /^already-undone/, MERGE)).partlyUndone, 1);
+        await refused(again, /^conflict: every row/, { skipConflicts: true });
       // As 0.3.0 looks it up.
       assert.equal(await rows(`radondb.undone WHERE gtid = '${gtid}'`, 'COUNT(*)'), '1');
-      await undone(logged.replace(/:\d+-/, ':'));
       await undone(gtid, MERGE);
+      assert.equal(await rows(), '1,1,0 2,2,7 3,3,0');
       assert.equal((await refused(gtid, /^already-undone/)).partlyUndone, undefined);
+    });
+
+    it('reports a partial undo of 0.4.0 when it is repeated, until it is undone in turn', async () => {
+      const gtid = await run(ACCIDENT);
+      const partial = await run(
+        'BEGIN',
+        `INSERT INTO radondb.undone VALUES ('${gtid}', NOW()), ('partial:${gtid}', NOW())`,
+        'UPDATE t SET a = 1 WHERE id = 1',
+        'COMMIT',
+      );
+      for (const again of [gtid, { gtids: gtid, table: TABLE }])
+        assert.equal((await refused(again, /^already-undone: .*0\.4\.0/, MERGE)).partlyUndone, 1);
+      await undone(partial);
+      await undone(gtid, MERGE);
+      assert.equal(await rows(), ORIGINAL);
     });
 
     for (const rename of ['RENAME TABLE t TO u', 'ALTER TABLE t RENAME shop.u'])

@@ -142,7 +142,10 @@ export function describeOutcome(subject: Subject, flags: UndoFlags, result: Undo
       ...sideTablesAdvice(subject, flags),
     ],
     // Ignoring a cascade can leave rows lost, so it is not the first choice.
-    refused: [refusal, ...(retry?.options?.ignoreCascades ? [...restore, ...again] : [...again, ...restore])],
+    refused: [
+      refusal,
+      ...(retry?.options?.ignoreCascades ? [...restore, ...again] : [...again, ...restore]),
+    ],
   };
   return lines[outcome].map(printable).join('\n');
 }

@@ -1,6 +1,11 @@
 /** Turns the options of `radondb undo` into a request, and back into a command line. Pure. */
 import { formatTimeUs } from '@radondb/api';
-import type { UndoKind, UndoOptions, UndoRequest, UndoSelection } from '@radondb/api/agent-protocol';
+import type {
+  UndoKind,
+  UndoOptions,
+  UndoRequest,
+  UndoSelection,
+} from '@radondb/api/agent-protocol';
 import { GTID_PATTERN } from '@radondb/api/v1';
 import { parseName } from '@radondb/transfer/names';
 import { quote } from '../context.ts';
