@@ -176,6 +176,13 @@ describe('partial undos', { skip }, () => {
     await ends(/^conflict: 1 of/, returned, MERGE);
   });
 
+  it('does not bring back a row whose insert a narrower undo has seen', async () => {
+    const gtids = await run('INSERT INTO u VALUES (1, 0), (2, 0)', 'DELETE FROM u WHERE id = 1');
+    await undone({ gtids, kinds: ['insert'] }, SKIP);
+    await undone(gtids);
+    assert.equal(await rows('u'), '');
+  });
+
   it('counts each row once in the effects', async () => {
     const gtid = await atomically(
       ...['UPDATE t SET a = a + 1', 'UPDATE t SET a = a + 1', 'DELETE FROM t WHERE id = 1'],

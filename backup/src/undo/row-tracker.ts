@@ -28,26 +28,31 @@ export interface RowChange {
 export class RowTracker {
   readonly store: RowStore;
   readonly #options: UndoOptions;
+  readonly #isNarrow: boolean;
   readonly #rules: RowRules[] = [];
   readonly #alwaysWritten: Mask[] = [];
 
-  constructor(store: RowStore, options: UndoOptions) {
+  /**
+   * @param isNarrow whether the undo leaves changes for a later one. An inserted row that is gone is
+   * then a conflict, because the later undo may revert the delete and must also revert the insert.
+   */
+  constructor(store: RowStore, options: UndoOptions, isNarrow: boolean) {
+    this.#isNarrow = isNarrow;
     this.store = store;
     this.#options = options;
   }
 
   addSelected(table: StagedTable, rows: PackedRows): void {
     const rules = this.rulesOf(table);
+    // A record of an undo is gone only if a later undo has continued it.
+    const canBeGone = !this.#isNarrow && table.key !== null && !isReservedSchema(table.schema);
     for (const change of changesOf(rows)) {
       let written = writtenBy(change, rules);
       const effects = effectsOf(change, rules);
-      // The records of an undo that are gone have been replaced by those of a later one.
-      const canBeNew =
-        table.key !== null && effects.length === 1 && !isReservedSchema(table.schema);
       const [from, to] = effects.map(({ key, image, added }) => {
         const known = this.store.current(table.index, key);
         const copies = table.key === null ? (known?.copies ?? 0) + added : Number(added >= 0);
-        const isNew = canBeNew && (known?.isNew ?? added > 0);
+        const isNew = canBeGone && effects.length === 1 && (known?.isNew ?? added > 0);
         written |= known?.written ?? 0n;
         if (known === undefined)
           return this.store.addCurrent(table.index, key, { image, copies, written, isNew });
@@ -72,8 +77,9 @@ export class RowTracker {
       for (const { key, image, added } of effectsOf(change, rules)) {
         const known = this.store.current(table.index, key);
         if (known === undefined) continue;
-        const written = added === 0 ? writtenBy(change, rules) : WHOLE_ROW;
-        const overwritten = added === 0 ? written & known.written : WHOLE_ROW;
+        const [written, guarded] =
+          added === 0 ? [writtenBy(change, rules), known.written] : [WHOLE_ROW, WHOLE_ROW];
+        const overwritten = written & guarded;
         const cause = overwritten && overwritten & ~(await cancelledOf(change));
         if (cause !== 0n) this.store.addConflict(known, cause);
         this.#alwaysWritten[table.index] = this.alwaysWritten(table) & written;

@@ -75,7 +75,7 @@ async function attempt(request: Request, place: UndoPlace, tracks: boolean): Pro
   await using undecided = await Spool.open<LoggedEvent>(folder, requireRoom);
   await using gtids = await Spool.open<SelectedTransaction>(folder, requireRoom);
   using store = new RowStore(folder);
-  const tracker = new RowTracker(store, options);
+  const tracker = new RowTracker(store, options, selection.isNarrow);
   const changes = new Changes(events, Number(await sql.value('SELECT @@max_allowed_packet')));
   const portions = new Portions(records, tracker);
   const parts = { selection, records, changes, tracker, portions, gtids };
@@ -253,10 +253,9 @@ class Undo {
     await reversal.apply(await readForeignKeys(sql, this.#tables));
     const objects = await this.#saveSkipped();
     await records.markPartial(gtids, selection.scope, portions.skippedRows(this.#tables));
-    const result = await this.#withEffects(reversal, 'undone');
     place.report('Committing the transaction');
     await sql.run('COMMIT');
-    return { ...result, ...(objects && { objects }) };
+    return { ...(await this.#withEffects(reversal, 'undone')), ...(objects && { objects }) };
   }
 
   async refused({ outcome, message, retry }: UndoRefusal): Promise<UndoResult> {

@@ -1,8 +1,8 @@
 /** The output of `radondb undo`. Pure. */
 import type { UndoResult, UndoSample, UndoTable } from '@radondb/api/agent-protocol';
 import { printable } from '@radondb/mysql/sql';
-import { renderTable } from '../output/table.ts';
 import { count } from '@radondb/runtime';
+import { renderTable } from '../output/table.ts';
 import {
   guessRetry,
   nameOf,

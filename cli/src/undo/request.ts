@@ -37,17 +37,12 @@ export function singleOf({ gtid = '', table, since, kind }: UndoFlags): string |
 
 /** It has the form that the oldest agents accept which understand all of it. @throws UsageError */
 export function wantedOf(flags: UndoFlags): Wanted {
-  const { gtid, table, column, kind, onlySelected } = flags;
+  const { gtid, table, kind, onlySelected } = flags;
   const { merge, autoColumn, skipConflicts, ignoreCascades } = flags;
   const period = periodOf(flags);
   if (gtid === undefined && (table === undefined || period === undefined))
     throw new UsageError('Specify --gtid SET, or --table DB.TABLE with --since and --until');
-  if (column !== undefined && table === undefined)
-    throw new UsageError('--column requires --table');
-  if (onlySelected && table === undefined) throw new UsageError('--only-selected requires --table');
-  if (column !== undefined && kind?.includes('update') === false)
-    throw new UsageError('--column selects updates, so --kind must include update');
-  if (autoColumn && !merge) throw new UsageError('--auto-column requires --merge');
+  requireCompanions(flags);
   const options = {
     ...(merge && { merge }),
     ...(autoColumn && { autoColumns: autoColumn }),
@@ -64,6 +59,21 @@ export function wantedOf(flags: UndoFlags): Wanted {
     ...(period && { period }),
   };
   return { selection, options };
+}
+
+function requireCompanions({
+  table,
+  column,
+  kind,
+  onlySelected,
+  merge,
+  autoColumn,
+}: UndoFlags): void {
+  if (column && !table) throw new UsageError('--column requires --table');
+  if (onlySelected && !table) throw new UsageError('--only-selected requires --table');
+  if (column && kind?.includes('update') === false)
+    throw new UsageError('--column selects updates, so --kind must include update');
+  if (autoColumn && !merge) throw new UsageError('--auto-column requires --merge');
 }
 
 /** An agent of 0.4.0 accepts one table and one column, and rejects lists. */
