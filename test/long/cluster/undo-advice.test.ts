@@ -15,12 +15,10 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { preparePrograms } from '../../../box/src/programs.ts';
 import { CURRENT_ROOT, FIFTH_RELEASE, releasedRoot } from '../../compatibility/released.ts';
 import { adminOf } from '../../support/agent-login.ts';
-import { declaredObjects } from '../../support/declared-objects.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { expectExit, inShell, type Printed } from '../../support/printed-commands.ts';
 import { connectMysql } from '../../support/profile.ts';
@@ -202,7 +200,8 @@ describe('the advice of radondb undo', { skip: 'reason' in found && found.reason
       const { since } = await run(`UPDATE ${table} SET ${column} = 1`);
       const names = `--table 'app.\`it'\\''s $a.b\`' --column 'a "b" c'`;
       const open = await undo(2, `${names} --since ${since}`);
-      const plans = [await follow(open), await undo(0, `${names} --since 10m --dry-run`)];
+      const age = 60 + Math.ceil((Date.now() - Date.parse(since)) / 1_000);
+      const plans = [await follow(open), await undo(0, `${names} --since ${age}s --dry-run`)];
       await run(
         `INSERT INTO ${table} VALUES (4, 4, 0, 0)`,
         `UPDATE ${table} SET ${column} = 5 WHERE id = 4`,
@@ -449,8 +448,6 @@ describe('the advice of radondb undo', { skip: 'reason' in found && found.reason
 
     it('starts a period at the oldest transaction that can be read', async () => {
       await run(...create('recent'));
-      await declaredObjects(demo).patch(MYSQL_CLUSTERS, 'demo', { spec: { backup: null } });
-      await demo.whole();
       await session(async (query) => {
         await query('FLUSH BINARY LOGS');
         await demo.eventually('the purge', async () => {
@@ -459,7 +456,8 @@ describe('the advice of radondb undo', { skip: 'reason' in found && found.reason
         });
       }, true);
       const { period } = await run('DELETE FROM recent');
-      const selection = `--table app.recent ${period.replace(/--since \S+/, '--since 1h')}`;
+      // Without its Secret, the archive cannot be read.
+      const selection = `--table app.recent --identity-secret missing ${period.replace(/--since \S+/, '--since 1h')}`;
       await follow(await refused(selection, /begins before the oldest transaction/));
       assert.equal(await rows('recent'), ORIGINAL);
     });
