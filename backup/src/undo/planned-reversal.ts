@@ -16,6 +16,7 @@ import {
   type Reversal,
   type ReversalParts,
   requireNoConflicts,
+  requireOwnRecords,
   requireReverted,
   revertRows,
   skippingIn,
@@ -240,11 +241,7 @@ export class PlannedReversal implements Reversal {
         CONFLICT_SAMPLES,
       );
     }
-    if (tables.some((it) => isReservedSchema(it.schema) && reports.get(it)?.conflicts))
-      throw new UndoRefusal(
-        'it is an undo that a later one has continued. Undo that one first',
-        'conflict',
-      );
+    requireOwnRecords(reports);
     const canSkip = tables.some(
       (it) => !isReservedSchema(it.schema) && this.#store.hasSteps(it.index),
     );

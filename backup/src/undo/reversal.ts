@@ -1,5 +1,6 @@
 /** Reverts one transaction whose rows nobody has changed since, by applying its inverse events. */
 import type { UndoRetry, UndoTable } from '@radondb/api/agent-protocol';
+import { isReservedSchema } from '@radondb/api/v1';
 import type { TableRows } from '@radondb/mysql/binlog';
 import { type ByteConnection, SqlError } from '@radondb/mysql/client';
 import { type Changes, countChanges, nameOf } from './changes.ts';
@@ -58,6 +59,7 @@ export function exactReversal({
           CONFLICT_SAMPLES,
         );
     }
+    requireOwnRecords(reports);
     requireNoConflicts(reports);
   };
   const apply: Reversal['apply'] = async (keys) => {
@@ -83,6 +85,15 @@ export function exactReversal({
 export function skippingIn(tables: readonly StagedTable[]): UndoRetry | undefined {
   const changes = tables.reduce((sum, it) => sum + countChanges(it), 0);
   return changes > 1 ? { options: { skipConflicts: true } } : undefined;
+}
+
+/** The records of an undo must not be skipped, or they would no longer describe the rows. */
+export function requireOwnRecords(reports: ReversalParts['reports']): void {
+  if ([...reports.values()].some((it) => isReservedSchema(it.schema) && it.conflicts > 0))
+    throw new UndoRefusal(
+      'it is an undo that a later one has continued. Undo that one first',
+      'conflict',
+    );
 }
 
 export function requireNoConflicts(reports: ReversalParts['reports'], remedy?: UndoRetry): void {
