@@ -89,3 +89,14 @@ it('divides an update by what earlier parts have reverted and skipped', async ()
   assert.deepEqual(await selected(plan, [{ scope: plan, skipped: 'a' }]), ['112>102', '']);
   assert.deepEqual(await selected({}, [{ scope: plan, skipped: 'a' }]), ['111>102', '201>202']);
 });
+
+it('does not advise to ignore a time that may be the damage itself', () => {
+  const columns = ['id', 'plan', 'expires_at'].map((name) => ({ name, type: 'datetime' }));
+  const found = { table: { columns }, groups: [{ mask: 4n, rows: 1 }], alwaysWritten: 4n };
+  assert.deepEqual(remedyFor([{ ...found, wanted: 0n }], {}, true).options, {
+    skipConflicts: true,
+  });
+  assert.deepEqual(remedyFor([{ ...found, wanted: 2n }], {}, true).options.autoColumns, [
+    'expires_at',
+  ]);
+});

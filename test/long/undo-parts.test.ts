@@ -157,6 +157,8 @@ describe('partial undos', { skip }, () => {
     const narrow = { gtids, table: table('t'), onlySelected: true };
     await ends(/cannot be reverted alone$/, { ...narrow, column: 'a' });
     await ends(/generated column `s`/, { ...narrow, column: 's' });
+    await run('ALTER TABLE u ADD at TIMESTAMP NULL ON UPDATE CURRENT_TIMESTAMP');
+    await ends(/does not revert `at`/, { ...narrow, table: table('u'), column: 'at' });
     await ends(/`u` has none of the columns/, { gtids, table: table('t', 'u'), column: 'a' });
   });
 

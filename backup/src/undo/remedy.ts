@@ -58,7 +58,7 @@ export function remedyFor(
 
 /**
  * A merge does not revert an automatic column in a row that others have changed. A time such as
- * `expires_at` can be the damage itself, so its type alone is not enough.
+ * `expires_at` can be the damage itself, so it needs a usual name, or --column must name another.
  */
 function isTimestamp(
   { table, alwaysWritten, wanted }: TableConflicts,
@@ -69,7 +69,7 @@ function isTimestamp(
   if (!/^(datetime|timestamp)$/.test(column.type)) return false;
   return (
     /^(last|date)?_?(updated?|modified)_?(at|on|time|date)?$/i.test(column.name) ||
-    (alwaysWritten & mask) !== 0n
+    (wanted !== 0n && (alwaysWritten & mask) !== 0n)
   );
 }
 

@@ -136,6 +136,11 @@ export class Selection {
       throw new UndoRefusal(
         `the generated column ${quoteName(generated.name)} cannot be reverted alone. Name the columns from which it is computed`,
       );
+    const automatic = table.columns.find((it, at) => columns.includes(at) && it.isAutomatic);
+    if (automatic && this.splitsRows)
+      throw new UndoRefusal(
+        `--only-selected does not revert ${quoteName(automatic.name)}, which MySQL sets in every update. Name only the other columns`,
+      );
     return { schema, name, columns };
   }
 
