@@ -13,3 +13,4 @@ export * from './splitter.ts';
 export * from './sql-modes.ts';
 export * from './statement.ts';
 export * from './tokens.ts';
+export * from './tuple-buffer.ts';

@@ -3,6 +3,7 @@ import { jsonLiteral } from './json-literal.ts';
 import { jsonTypes } from './json-types.ts';
 import { quoteName } from './names.ts';
 import { double, quote, type Spill } from './scalar-literals.ts';
+import type { TupleBuffer } from './tuple-buffer.ts';
 
 export interface ColumnType {
   readonly name: string;
@@ -16,6 +17,8 @@ type Row = readonly (Buffer | null)[];
 interface ColumnCodec {
   /** The expression to select, with `character_set_results = binary`. */
   readonly select: string;
+  /** Set if the literal is just the value, with or without quotes. */
+  readonly verbatim?: 'bare' | 'quoted';
   literal(value: Buffer, spill?: Spill, types?: Buffer | null): string;
 }
 
@@ -38,15 +41,33 @@ export function rowCodec(columns: readonly ColumnType[], options: CodecOptions =
   const typesAt = columns.map(({ name, type }) =>
     type === 'json' && options.hasJsonTypes ? selected.push(jsonTypes(quoteName(name))) - 1 : 0,
   );
+  const typesOf = (row: Row, at: number) => (typesAt[at] ? row[typesAt[at]] : null);
   const literals = (row: Row, spill?: Spill): string[] =>
-    codecs.map((codec, at) =>
-      row[at] ? codec.literal(row[at], spill, typesAt[at] ? row[typesAt[at]] : null) : 'NULL',
-    );
+    codecs.map((codec, at) => (row[at] ? codec.literal(row[at], spill, typesOf(row, at)) : 'NULL'));
   return {
     names: columns.map(({ name }) => quoteName(name)).join(', '),
     select: selected.join(', ') || '1',
     literals,
     tuple: (row: Row): string => `(${literals(row).join(',')})`,
+    /** Adds what `tuple` returns, after a comma if it is not the first. Returns its weight. */
+    addTuple(row: Row, to: TupleBuffer): number {
+      let weight = -to.length;
+      if (to.length > 0) to.addCharacter(',');
+      to.addCharacter('(');
+      for (let at = 0; at < codecs.length; at += 1) {
+        const { verbatim, literal } = codecs[at] as ColumnCodec;
+        const value = row[at];
+        if (at > 0) to.addCharacter(',');
+        if (value && verbatim) to.addValue(value, verbatim === 'quoted');
+        else {
+          const sql = value ? literal(value, undefined, typesOf(row, at)) : 'NULL';
+          to.addText(sql);
+          weight += weightOf(sql) - sql.length;
+        }
+      }
+      to.addCharacter(')');
+      return weight + to.length;
+    },
   };
 }
 
@@ -59,7 +80,7 @@ export function weightOf(sql: string): number {
 function codecFor({ name, type, charset }: ColumnType, { hasOffsets }: CodecOptions): ColumnCodec {
   const select = quoteName(name);
   if (/^(\w*int|decimal|year)$/.test(type) && !type.endsWith('point'))
-    return { select, literal: (value) => value.toString('latin1') };
+    return { select, verbatim: 'bare', literal: (value) => value.toString('latin1') };
   // The server prints a FLOAT with only 6 digits. Every FLOAT is exactly some DOUBLE, and
   // MySQL 5.7 cannot CAST to one.
   if (type === 'float' || type === 'double')
@@ -67,7 +88,8 @@ function codecFor({ name, type, charset }: ColumnType, { hasOffsets }: CodecOpti
   // The zero value takes no offset.
   if (type === 'timestamp' && hasOffsets)
     return { select, literal: (it) => quote(it.toString('latin1').replace(/^[^0].*/, '$&+00:00')) };
-  if (/^(date|time)/.test(type)) return { select, literal: (it) => quote(it.toString('latin1')) };
+  if (/^(date|time)/.test(type))
+    return { select, verbatim: 'quoted', literal: (it) => quote(it.toString('latin1')) };
   if (type === 'json')
     return {
       select,
@@ -76,7 +98,8 @@ function codecFor({ name, type, charset }: ColumnType, { hasOffsets }: CodecOpti
     };
   const literal = (value: Buffer, spill?: Spill): string =>
     spill?.(value) ?? stringLiteral(value, charset || 'binary');
-  if (type !== 'enum') return { select, literal };
+  if (type !== 'enum')
+    return { select, literal, ...(charset.startsWith('utf8') && { verbatim: 'quoted' }) };
   // The error value, number 0, prints like a member that is the empty string.
   return {
     select: `CONCAT(${select} + 0 = 0, CAST(${select} AS BINARY))`,

@@ -8,7 +8,7 @@ export function double(text: string): string {
   return text.includes('e') ? text : `${text}e0`;
 }
 
-const ESCAPES: Readonly<Record<string, string>> = {
+export const ESCAPES: Readonly<Record<string, string>> = {
   '\0': '\\0',
   '\n': '\\n',
   '\r': '\\r',

@@ -12,7 +12,6 @@ export interface TablePair {
   readonly live: ByteConnection;
   readonly source: Table;
   readonly staged: Named;
-  readonly signal: AbortSignal;
   /** For progress. */
   readonly onRows: (rows: number) => void;
 }
@@ -94,14 +93,13 @@ interface Digest {
 
 /** The sums are computed here, so that a long scan shows progress and ends with its connection. */
 async function digests(
-  { scratch, live, source, staged, signal, onRows }: TablePair,
+  { scratch, live, source, staged, onRows }: TablePair,
   groups: readonly (readonly Column[])[],
 ): Promise<[Digest, Digest]> {
   const hashes = groups.map((it) => `UNHEX(LEFT(${exactHash(it)}, 16))`).join(', ');
   const read = async (session: ByteConnection, table: Named): Promise<Digest> => {
     const digest: Digest = { rows: 0, sums: [] };
     await session.run(toBytes(`SELECT ${hashes} FROM ${nameOf(table)}`), (row) => {
-      if (signal.aborted) session.close();
       if (session === live) onRows(1);
       noteGarbage(8 * row.length);
       digest.rows += 1;

@@ -1,15 +1,25 @@
 /** Copies the rows of a table from the scratch cluster into its staged table. */
-import type { Row } from '@radondb/mysql/client';
-import { exactHash } from '@radondb/mysql/rows';
-import { noteGarbage, printable, quoteName, rowCodec, toBytes, weightOf } from '@radondb/mysql/sql';
+import { type ByteConnection, type Row, SqlError } from '@radondb/mysql/client';
+import { exactHash, type Table } from '@radondb/mysql/rows';
+import {
+  noteGarbage,
+  printable,
+  quoteName,
+  rowCodec,
+  TupleBuffer,
+  toBytes,
+  weightOf,
+} from '@radondb/mysql/sql';
 import { NotDoneError } from '@radondb/runtime/command';
 import { storedColumns, type TablePair } from './compare.ts';
 import { nameOf } from './foreign-keys.ts';
+import type { Load, Loaders } from './loaders.ts';
 import { PROBE } from './staging.ts';
 
 const STATEMENT_BYTES = 512 * 1024;
 /** In hexadecimal, this fits the smallest max_allowed_packet that a cluster may have. */
 const PIECE_BYTES = 512 * 1024;
+const DEADLOCK = 1213;
 const PACKET_OVERHEAD = 32;
 const SMALL_VALUE_BYTES = 512;
 const OFFSETS = Array.from({ length: 105 }, (_, at) => 15 * at - 12 * 60).map(
@@ -48,12 +58,11 @@ export class RowCopy {
     this.#probe = quoteName(pair.staged.schema, PROBE);
   }
 
-  /** The live session must have the settings of `prepareToLoad`. */
-  async run(): Promise<void> {
+  async run(loaders: Loaders): Promise<void> {
     const { scratch, live, staged } = this.#pair;
     this.#maxPacket = Number(await live.value('SELECT @@max_allowed_packet'));
     if (this.#isZoned) await live.rows(`CREATE TABLE ${this.#probe} LIKE ${nameOf(staged)}`);
-    await this.#copy().catch((error: unknown) => {
+    await this.#copy(loaders).catch((error: unknown) => {
       // The rest of its result will never be read.
       scratch.close();
       throw error;
@@ -63,35 +72,49 @@ export class RowCopy {
     await live.run(`SET time_zone = ${UTC}`);
   }
 
-  /** The next statement is put together while the server runs the previous one. */
-  async #copy(): Promise<void> {
-    const { scratch, source } = this.#pair;
-    let tuples: Tuple[] = [];
-    let weight = 0;
-    let running = Promise.resolve();
-    const flush = async (large?: Row): Promise<void> => {
-      const batch = tuples;
-      [tuples, weight] = [[], 0];
-      await running;
-      running = this.#insert(batch).then(() => large && this.#insertLarge(large));
-      running.catch(() => {});
+  /** One query reads the whole table, so any key will do and every row is of the same snapshot. */
+  async #copy(loaders: Loaders): Promise<void> {
+    const { scratch, source, staged, onRows } = this.#pair;
+    const isSerial = this.#isZoned || needsOrder(source);
+    const start = (bytes: number, load: Load): Promise<void> =>
+      loaders.start(isSerial ? Number.POSITIVE_INFINITY : bytes, load);
+    const text = new TupleBuffer();
+    const tuples: Tuple[] = [];
+    let [rows, weight] = [0, 0];
+    const flush = async (): Promise<void> => {
+      const [count, bytes, sql, zoned] = [rows, weight, text.take(), tuples.splice(0)];
+      [rows, weight] = [0, 0];
+      if (count === 0) return;
+      await start(bytes, async (session) => {
+        if (this.#isZoned) return await this.#insert(session, zoned);
+        await this.#send(session, this.#head(`INSERT INTO ${nameOf(staged)}`) + sql);
+        onRows(count);
+      });
     };
-    const hash = this.#isZoned ? exactHash(storedColumns(source)) : "''";
-    const query = `SELECT ${this.#codec.select}, ${hash} FROM ${nameOf(source)}`;
+    const hash = this.#isZoned ? `, ${exactHash(storedColumns(source))}` : '';
+    const query = `SELECT ${this.#codec.select}${hash} FROM ${nameOf(source)}`;
     await scratch.run(toBytes(query), (row) => {
-      if (row.reduce((sum, it) => sum + (it?.length ?? 0), 0) > PIECE_BYTES) return flush(row);
-      const values = this.#codec.literals(row);
-      tuples.push({ values, hash: String(row.at(-1)) });
-      weight += values.reduce((sum, it) => sum + weightOf(it) + 1, '(),'.length);
+      const bytes = row.reduce((sum, it) => sum + (it?.length ?? 0), 0);
+      if (bytes > PIECE_BYTES)
+        return flush().then(() => start(bytes, (session) => this.#insertLarge(session, row)));
+      rows += 1;
+      if (this.#isZoned) {
+        const values = this.#codec.literals(row);
+        tuples.push(this.#tuple(values, row));
+        weight += values.reduce((sum, it) => sum + weightOf(it) + 1, '(),'.length);
+      } else weight += this.#codec.addTuple(row, text);
       return weight > STATEMENT_BYTES ? flush() : undefined;
     });
     await flush();
-    await running;
+    await loaders.finish();
+  }
+
+  #tuple(values: readonly string[], row: Row): Tuple {
+    return { values, hash: this.#isZoned ? String(row.at(-1)) : '' };
   }
 
   /** Sends the values in pieces, because max_allowed_packet limits a statement but not a row. */
-  async #insertLarge(row: Row): Promise<void> {
-    const { live } = this.#pair;
+  async #insertLarge(live: ByteConnection, row: Row): Promise<void> {
     for (const [at, name] of this.#names.entries())
       this.#requireFit(`A value in the column ${quoteName(name)}`, row[at]?.length ?? 0);
     const pieces: Buffer[] = [];
@@ -103,16 +126,17 @@ export class RowCopy {
       return `CONCAT(${variables.join(',')})`;
     });
     for (const [index, piece] of pieces.entries())
-      await this.#send(`SET @p${index} = X'${piece.toString('hex')}'`);
-    await this.#insert([{ values, hash: String(row.at(-1)) }]);
+      await this.#send(live, `SET @p${index} = X'${piece.toString('hex')}'`);
+    await this.#insert(live, [this.#tuple(values, row)]);
     if (pieces.length > 0)
       await live.run(`SET ${pieces.map((_, index) => `@p${index} = NULL`).join(',')}`);
   }
 
-  async #insert(tuples: readonly Tuple[]): Promise<void> {
+  async #insert(live: ByteConnection, tuples: readonly Tuple[]): Promise<void> {
     const { staged, onRows } = this.#pair;
-    const rest = this.#isZoned && !this.#isHopeless ? await this.#insertByZone(tuples) : tuples;
-    await this.#write(`INSERT INTO ${nameOf(staged)}`, rest);
+    const rest =
+      this.#isZoned && !this.#isHopeless ? await this.#insertByZone(live, tuples) : tuples;
+    await this.#write(live, `INSERT INTO ${nameOf(staged)}`, rest);
     onRows(tuples.length);
   }
 
@@ -122,19 +146,19 @@ export class RowCopy {
    *
    * @returns the rows that fit no zone. The comparison then names their column.
    */
-  async #insertByZone(tuples: readonly Tuple[]): Promise<readonly Tuple[]> {
-    const { live, source, staged } = this.#pair;
+  async #insertByZone(live: ByteConnection, tuples: readonly Tuple[]): Promise<readonly Tuple[]> {
+    const { source, staged } = this.#pair;
     const query = `SELECT ${exactHash(storedColumns(source))} FROM ${this.#probe}`;
     let rest = tuples;
     for (const zone of [SERVER_ZONE, ...this.#zones]) {
       if (rest.length === 0) break;
       await live.run(`SET time_zone = ${zone}`);
       await live.run('BEGIN');
-      await this.#write(`INSERT IGNORE INTO ${this.#probe}`, rest);
+      await this.#write(live, `INSERT IGNORE INTO ${this.#probe}`, rest);
       const hashes = new Set((await live.rows(query)).flat());
       await live.run('ROLLBACK');
       const fitting = rest.filter(({ hash }) => hashes.has(hash));
-      await this.#write(`INSERT INTO ${nameOf(staged)}`, fitting);
+      await this.#write(live, `INSERT INTO ${nameOf(staged)}`, fitting);
       if (fitting.length > 0 && zone !== SERVER_ZONE) this.#zones = new Set([zone, ...this.#zones]);
       rest = rest.filter(({ hash }) => !hashes.has(hash));
     }
@@ -143,8 +167,7 @@ export class RowCopy {
     return rest;
   }
 
-  async #write(into: string, tuples: readonly Tuple[]): Promise<void> {
-    const head = toBytes(`${into} (${this.#codec.names}) VALUES `);
+  async #write(live: ByteConnection, into: string, tuples: readonly Tuple[]): Promise<void> {
     // Replicas compute the generated columns too, and the binlog gives them the session's time
     // zone only if the transaction has used it before its first row.
     const rows = tuples.map(({ values }, at) =>
@@ -152,7 +175,11 @@ export class RowCopy {
         ? values.with(0, `(SELECT ${values[0]} WHERE NOW())`)
         : values,
     );
-    if (rows.length > 0) await this.#send(`${head}(${rows.join('),(')})`);
+    if (rows.length > 0) await this.#send(live, `${this.#head(into)}(${rows.join('),(')})`);
+  }
+
+  #head(into: string): string {
+    return toBytes(`${into} (${this.#codec.names}) VALUES `);
   }
 
   #requireFit(what: string, bytes: number): void {
@@ -164,11 +191,26 @@ export class RowCopy {
     );
   }
 
-  async #send(statement: string): Promise<void> {
+  /** No transaction has written before this statement, so a deadlock rolls back nothing else. */
+  async #send(live: ByteConnection, statement: string): Promise<void> {
     this.#requireFit('A JSON document', statement.length + PACKET_OVERHEAD);
-    this.#pair.signal.throwIfAborted();
-    await this.#pair.live.run(statement);
+    try {
+      await live.run(statement);
+    } catch (error) {
+      if (error instanceof SqlError && error.errno === DEADLOCK)
+        return await this.#send(live, statement);
+      throw error;
+    }
     this.bytes += statement.length;
     noteGarbage(statement.length);
   }
+}
+
+/**
+ * Without a primary key, rows are stored in the order of their arrival. InnoDB rejects an FTS_DOC_ID
+ * that is lower than an earlier one. Other engines lock the whole table.
+ */
+function needsOrder({ primaryKey, columns, engine }: Table): boolean {
+  const hasDocumentIds = columns.some(({ name }) => name === 'FTS_DOC_ID');
+  return primaryKey.length === 0 || hasDocumentIds || engine !== 'InnoDB';
 }

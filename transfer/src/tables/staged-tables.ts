@@ -1,6 +1,7 @@
 /** Creates and fills the staged tables, and compares each with the scratch cluster. */
+import { addAbortListener } from 'node:events';
 import { formatBytes } from '@radondb/api';
-import { type ByteConnection, SqlError } from '@radondb/mysql/client';
+import type { ByteConnection } from '@radondb/mysql/client';
 import { PRINTED, readTables, showCreateTable, type Table } from '@radondb/mysql/rows';
 import {
   applyEdits,
@@ -12,14 +13,21 @@ import {
 import { count } from '@radondb/runtime';
 import { NotDoneError } from '@radondb/runtime/command';
 import { zoneDependents } from '../import/time-zone.ts';
-import { hasGainedKey, requireSameDefinition, requireSameRows } from './compare.ts';
+import { hasGainedKey, requireSameDefinition, requireSameRows, type TablePair } from './compare.ts';
 import { RowCopy } from './copy-rows.ts';
 import { nameOf } from './foreign-keys.ts';
 import { isRejection, prepareToLoad, resetSession } from './live.ts';
+import { Loaders } from './loaders.ts';
 import type { Plan, PlannedTable } from './plan.ts';
 
 /** MySQL copies a table of this size within seconds. */
 const REBUILD_BYTES = 16 * 1024 * 1024;
+
+interface Created {
+  readonly table: PlannedTable;
+  readonly source: Table;
+  readonly isZoned: boolean;
+}
 
 export class StagedTables {
   rows = 0;
@@ -30,13 +38,21 @@ export class StagedTables {
   readonly #live: ByteConnection;
   readonly #plan: Plan;
   readonly #signal: AbortSignal;
-  readonly #created: { table: PlannedTable; source: Table; isZoned: boolean }[] = [];
+  readonly #openLive: () => Promise<ByteConnection>;
+  readonly #created: Created[] = [];
 
-  constructor(scratch: ByteConnection, live: ByteConnection, plan: Plan, signal: AbortSignal) {
+  constructor(
+    scratch: ByteConnection,
+    live: ByteConnection,
+    plan: Plan,
+    signal: AbortSignal,
+    openLive: () => Promise<ByteConnection>,
+  ) {
     this.#scratch = scratch;
     this.#live = live;
     this.#plan = plan;
     this.#signal = signal;
+    this.#openLive = openLive;
   }
 
   /** The staging schema must be the current one. */
@@ -67,27 +83,51 @@ export class StagedTables {
     }
   }
 
+  /** An abort closes the sessions, because a statement may wait for a long time. */
   async fill(): Promise<void> {
     const [scratch, live, signal] = [this.#scratch, this.#live, this.#signal];
-    for (const { table, source, isZoned } of this.#created) {
-      let rows = 0;
-      const onRows = (more: number): void => {
-        rows += more;
-      };
-      const pair = { scratch, live, source, staged: table.staged, signal, onRows };
-      const copy = new RowCopy(pair, isZoned);
-      this.progress = () =>
-        `Copying ${nameOf(table)}: ${count(rows, 'row')}, ${formatBytes(copy.bytes)} so far`;
-      await prepareToLoad(live);
-      await naming(table, copy.run());
-      await resetSession(live);
-      this.rows += rows;
-      rows = 0;
-      this.progress = () => `Comparing ${nameOf(table)}: ${count(rows, 'row')} so far`;
-      await naming(table, requireSameRows(pair));
-      const isComputed = isZoned || source.columns.some(({ generated }) => generated === 'stored');
-      if (copy.bytes <= REBUILD_BYTES && !isComputed) this.rebuildable.add(table.newName);
+    signal.throwIfAborted();
+    using _closing = addAbortListener(signal, () => {
+      for (const session of [scratch, live]) session.close();
+    });
+    try {
+      await Loaders.use(live, this.#openLive, async (loaders) => {
+        using _interrupting = addAbortListener(signal, () => loaders.interrupt());
+        for (const created of this.#created) await this.#copy(created, loaders);
+      });
+      for (const created of this.#created) await this.#compare(created);
+    } finally {
+      // Otherwise it would look like a lost connection.
+      signal.throwIfAborted();
     }
+  }
+
+  async #copy(created: Created, loaders: Loaders): Promise<void> {
+    const { table, source, isZoned } = created;
+    let rows = 0;
+    const pair = this.#pair(created, (more) => {
+      rows += more;
+    });
+    const copy = new RowCopy(pair, isZoned);
+    this.progress = () =>
+      `Copying ${nameOf(table)}: ${count(rows, 'row')}, ${formatBytes(copy.bytes)} so far`;
+    await naming(table, copy.run(loaders));
+    this.rows += rows;
+    const isComputed = isZoned || source.columns.some(({ generated }) => generated === 'stored');
+    if (copy.bytes <= REBUILD_BYTES && !isComputed) this.rebuildable.add(table.newName);
+  }
+
+  async #compare(created: Created): Promise<void> {
+    let rows = 0;
+    const pair = this.#pair(created, (more) => {
+      rows += more;
+    });
+    this.progress = () => `Comparing ${nameOf(created.table)}: ${count(rows, 'row')} so far`;
+    await naming(created.table, requireSameRows(pair));
+  }
+
+  #pair({ table: { staged }, source }: Created, onRows: TablePair['onRows']): TablePair {
+    return { scratch: this.#scratch, live: this.#live, source, staged, onRows };
   }
 
   /** A migrated or old table can have an engine or an option that the cluster now refuses. */
@@ -123,9 +163,10 @@ function tableReader(session: ByteConnection): (table: Named) => Promise<Table> 
   };
 }
 
+/** A lost connection stays a SqlError, because another attempt may succeed. */
 async function naming(table: Named, work: Promise<void>): Promise<void> {
   await work.catch((error: unknown) => {
-    if (!(error instanceof SqlError)) throw error;
+    if (!isRejection(error)) throw error;
     throw new NotDoneError(printable(`Cannot restore ${nameOf(table)}: ${error.message}`));
   });
 }

@@ -62,7 +62,7 @@ export class Transfer {
     const { triggers, programs, provisional } = plan;
     const tables = plan.tables.map(({ newName }) => newName);
     const swap = { schema, staging, tables, triggers, dropsReplaced, overwrite: wanted.overwrite };
-    const staged = new StagedTables(scratch, live, plan, signal);
+    const staged = new StagedTables(scratch, live, plan, signal, this.#options.open.live);
     this.progress = () => staged.progress();
     await enter(live, staging.schema, collation);
     await staged.create();
