@@ -103,9 +103,9 @@ describe('the sessions of a table restore', { skip: 'reason' in found && found.r
     await live(
       "SET GLOBAL time_zone = '+09:00', character_set_server = gbk, sql_mode = 'ANSI,TRADITIONAL,NO_BACKSLASH_ESCAPES'",
     );
-    t.after(() =>
-      live('SET GLOBAL time_zone = DEFAULT, character_set_server = DEFAULT, sql_mode = DEFAULT'),
-    );
+    const reset = () =>
+      live('SET GLOBAL time_zone = DEFAULT, character_set_server = DEFAULT, sql_mode = DEFAULT');
+    t.after(reset);
     const row = fc.tuple(...TYPES.map(([, value]) => fc.option(value, { nil: 'NULL' })));
     const rows = fc.sample(row, { seed, numRuns: 400 });
     await scratch(
@@ -114,6 +114,7 @@ describe('the sessions of a table restore', { skip: 'reason' in found && found.r
       `INSERT INTO shop.\`größe数\` (id, pad, ${TYPES.map((_, at) => `\`é数${at}\``)}) VALUES ${rows.map((it, id) => `(${id}, REPEAT('😀', 2000), ${it})`)}`,
     );
     assert.ok(Object.values(await restore())[0] > 1);
+    await reset();
     await assertRestored();
   });
 
@@ -253,14 +254,21 @@ describe('the sessions of a table restore', { skip: 'reason' in found && found.r
   it('stops on request while all its statements wait', async () => {
     await scratch(PLAIN);
     const stop = new AbortController();
-    // The server ends a SLEEP whose client has left.
-    const before = (sql: string) => (sql.startsWith('INSERT') ? 'DO SLEEP(3600)' : sql);
+    let ended = 0;
+    const before = async (sql: string, _isExtra: boolean, session) => {
+      if (sql.startsWith('INSERT')) await session.run('DO SLEEP(3600)').finally(() => ended++);
+      return sql;
+    };
     const stopped = assert.rejects(restore({ before, signal: stop.signal }), {
       name: 'AbortError',
     });
     const waiting = `${sessions} AND INFO LIKE 'DO SLEEP%'`;
     await eventually('four sessions wait', async () => (await live(waiting)).length === 4);
+    const ids = (await live(waiting)).flat();
     stop.abort();
+    await eventually('the client has left them all', async () => ended === 4);
+    // The clean-up needs the lock of the main session. The server may have ended it by itself.
+    await Promise.allSettled(ids.map((id) => live(`KILL ${id}`)));
     await stopped;
   });
 });

@@ -1,5 +1,6 @@
 /** Runs the statements of a copy in a few sessions, so that one inserts while another commits. */
 import { randomUUID } from 'node:crypto';
+import { EventEmitter, once } from 'node:events';
 import { type ByteConnection, SqlError } from '@radondb/mysql/client';
 import { prepareToLoad, resetSession } from './live.ts';
 
@@ -23,7 +24,7 @@ export class Loaders {
   #mayOpen = true;
   #isClosed = false;
   #failure: { readonly error: unknown } | null = null;
-  #change = Promise.withResolvers<void>();
+  readonly #events = new EventEmitter();
 
   private constructor(main: ByteConnection, open: () => Promise<ByteConnection>) {
     this.#main = main;
@@ -43,10 +44,14 @@ export class Loaders {
       await work(loaders);
       loaders.#isClosed = true;
       await Promise.all(loaders.#extra.map((it) => it.end()));
+    } catch (error) {
+      // A load that waits for a session must not begin any more.
+      loaders.#failure ??= { error };
+      throw error;
     } finally {
       loaders.#isClosed = true;
       for (const session of loaders.#extra) session.close();
-      while (loaders.#busy.size > 0) await loaders.#change.promise;
+      while (loaders.#busy.size > 0) await once(loaders.#events, 'change');
     }
     await main.run(`DO RELEASE_LOCK(${loaders.#lock})`);
     await resetSession(main);
@@ -65,13 +70,13 @@ export class Loaders {
         if (idle !== undefined) return void this.#run(idle, bytes, load);
         if (this.#mayOpen && this.#extra.length + 1 < SESSIONS) void this.#addSession();
       }
-      await this.#change.promise;
+      await once(this.#events, 'change');
     }
   }
 
   /** Resolves when every load is committed. */
   async finish(): Promise<void> {
-    while (this.#failure === null && this.#busy.size > 0) await this.#change.promise;
+    while (this.#failure === null && this.#busy.size > 0) await once(this.#events, 'change');
     if (this.#failure !== null) throw this.#failure.error;
   }
 
@@ -88,7 +93,7 @@ export class Loaders {
       this.#failure ??= { error };
     }
     this.#busy.delete(session);
-    this.#notify();
+    this.#events.emit('change');
   }
 
   /**
@@ -119,12 +124,7 @@ export class Loaders {
     if (this.#isClosed) return await session.end();
     this.#extra.push(session);
     this.#mayOpen = true;
-    this.#notify();
-  }
-
-  #notify(): void {
-    this.#change.resolve();
-    this.#change = Promise.withResolvers();
+    this.#events.emit('change');
   }
 }
 
