@@ -146,7 +146,6 @@ const withRestore = () =>
     const login = ({ root }: BareServer) => ({ ...root, tls: { mode: 'Required' } });
     const logins = { scratch: login(servers.scratch), live: login(servers.primary) };
     const child = fork(join(folder, PROGRAM.file), {
-      execArgv: [...(process.env.PROF ? ['--cpu-prof', '--cpu-prof-dir=/tmp/speed-cpu'] : [])],
       env: { ...process.env, LOGINS: JSON.stringify(logins) },
       silent: true,
     });

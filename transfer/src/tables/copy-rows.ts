@@ -61,7 +61,11 @@ export class RowCopy {
   async run(loaders: Loaders): Promise<void> {
     const { scratch, live, staged } = this.#pair;
     this.#maxPacket = Number(await live.value('SELECT @@max_allowed_packet'));
-    if (this.#isZoned) await live.rows(`CREATE TABLE ${this.#probe} LIKE ${nameOf(staged)}`);
+    if (this.#isZoned) {
+      // Binlog consumers decode DDL by this setting.
+      await live.run('SET character_set_client = utf8mb4');
+      await live.rows(`CREATE TABLE ${this.#probe} LIKE ${nameOf(staged)}`);
+    }
     await this.#copy(loaders).catch((error: unknown) => {
       // The rest of its result will never be read.
       scratch.close();
@@ -69,7 +73,7 @@ export class RowCopy {
     });
     if (!this.#isZoned) return;
     await live.rows(`DROP TABLE ${this.#probe}`);
-    await live.run(`SET time_zone = ${UTC}`);
+    await live.run(`SET time_zone = ${UTC}, character_set_client = binary`);
   }
 
   /** One query reads the whole table, so any key will do and every row is of the same snapshot. */
