@@ -67,7 +67,7 @@ describe('the sessions of a table restore', { skip: 'reason' in found && found.r
           hook(session, false);
         return sql;
       },
-      open: { live: async () => hook(await connectToPrimary(login), true) },
+      openLive: async () => hook(await connectToPrimary(login), true),
       ...options,
     });
     return Object.fromEntries([...loaders].map(([table, { size }]) => [table, size]));
@@ -184,7 +184,7 @@ describe('the sessions of a table restore', { skip: 'reason' in found && found.r
       if (sql.startsWith('INSERT')) await refused.promise;
       return sql;
     };
-    assert.deepEqual(await restore({ open: { live: open }, before, isAlone: true }), { t: 1 });
+    assert.deepEqual(await restore({ openLive: open, before, isAlone: true }), { t: 1 });
     assert.equal(refusals.length, 1);
     assert.match(refusals[0], /max_user_connections/);
     await assertRestored();

@@ -87,10 +87,7 @@ export async function openTransfer(
           const common = { signal: NEVER, openDefiner, ...options };
           const staged = await new Transfer(reader, spied(session), {
             ...{ wanted: wantedOf(wanted), requireRoom: () => {}, hasConsumers: false },
-            open: {
-              scratch: () => connectToPrimary(source.login),
-              live: () => connectToPrimary(target.login).then(spied),
-            },
+            openLive: () => connectToPrimary(target.login).then(spied),
             ...common,
           }).run();
           // Nothing is saved, as when a command of an earlier release is killed.

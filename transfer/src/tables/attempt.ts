@@ -209,7 +209,7 @@ export class Attempt {
       hasConsumers: cluster.spec.binlog?.endpoint === true,
       requireRoom: (sizes) => (checksRoom ? requireRoom(cluster, sizes) : undefined),
       openDefiner: () => this.#openDefiner(),
-      open: { scratch: () => this.#open(from, wanted), live: () => this.#open(this.#route) },
+      openLive: () => this.#open(this.#route),
     });
     this.progress = () => transfer.progress();
     const staged = await transfer.run().catch((error: unknown) => {

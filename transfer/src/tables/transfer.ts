@@ -30,8 +30,8 @@ export interface TransferOptions {
   readonly isRestricted: boolean;
   readonly dropsReplaced: boolean;
   readonly openDefiner: OpenDefiner;
-  /** Further sessions of the same accounts, for copying in parallel. */
-  readonly open: Readonly<Record<'scratch' | 'live', () => Promise<ByteConnection>>>;
+  /** A further session of the same account, for copying in parallel. */
+  readonly openLive: () => Promise<ByteConnection>;
   readonly signal: AbortSignal;
   /** @throws NotDoneError if tables of this size do not fit */
   readonly requireRoom: (sizes: TableSizes) => void;
@@ -62,7 +62,7 @@ export class Transfer {
     const { triggers, programs, provisional } = plan;
     const tables = plan.tables.map(({ newName }) => newName);
     const swap = { schema, staging, tables, triggers, dropsReplaced, overwrite: wanted.overwrite };
-    const staged = new StagedTables(scratch, live, plan, signal, this.#options.open.live);
+    const staged = new StagedTables(scratch, live, plan, signal, this.#options.openLive);
     this.progress = () => staged.progress();
     await enter(live, staging.schema, collation);
     await staged.create();
