@@ -110,9 +110,30 @@ export function isContinued(content: GtidSet, { marker, spans }: Archive): boole
   return !hasDiscarded(content, newestWriter([marker?.writer, ...spans.map((it) => it.writer)]));
 }
 
+/** Commit times run backwards by less than this without a wrong clock. */
+export const JITTER_MS = 1_000;
+
+export type Dated = Pick<SegmentRef, 'to' | 'lastCommitMs'>;
+
+/** The date of the last segment that `gtids` contains whole. 0 if it is unknown or implausible. */
+export function lastCommitWithin(gtids: GtidSet, { spans }: Archive): number {
+  const count = countGtids(gtids);
+  const parts = spans
+    .filter((it) => !it.isInherited && containsGtids(gtids, it.before))
+    .toSorted((a, b) => countGtids(a.before) - countGtids(b.before))
+    .slice(-2)
+    .flatMap(({ summary, segments, lastCommitMs }): readonly Dated[] =>
+      summary ? [{ to: summary.upTo, lastCommitMs }] : segments,
+    )
+    .toSorted((a, b) => a.to - b.to);
+  const lastMs = parts.findLast(({ to }) => to <= count)?.lastCommitMs ?? 0;
+  const nextMs = parts.find(({ to }) => to > count)?.lastCommitMs ?? Infinity;
+  return nextMs < lastMs - JITTER_MS ? 0 : lastMs;
+}
+
 export interface BackupPoint {
   readonly gtids: GtidSet;
-  /** The earliest time that the backup can be restored to, in Unix milliseconds. */
+  /** The date of the backup, in Unix milliseconds. */
   readonly consistentAtMs: number;
   readonly series?: string | undefined;
 }
@@ -134,13 +155,18 @@ export function windowsOf(
 ): readonly RecoverableWindow[] {
   const windows: RecoverableWindow[] = [];
   const failures = archive.replayFailures?.toSorted((a, b) => a.atMs - b.atMs) ?? [];
-  for (const backup of backups.toSorted((a, b) => a.consistentAtMs - b.consistentAtMs)) {
+  // A restore passes over a backup that has a commit from after its target.
+  const starts = backups.map(({ gtids, consistentAtMs }) => ({
+    gtids,
+    fromMs: Math.max(consistentAtMs, lastCommitWithin(gtids, archive)),
+  }));
+  for (const backup of starts.toSorted((a, b) => a.fromMs - b.fromMs)) {
     if (!isContinued(backup.gtids, archive)) continue;
     const last = windows.at(-1);
     const stop = failures.find(({ gtid }) => !containsGtids(backup.gtids, parseGtidSet(gtid)));
     if (last !== undefined && last.stop === stop && containsGtids(last.reached, backup.gtids))
       continue;
-    const start = { fromMs: backup.consistentAtMs, toMs: 0, reached: backup.gtids };
+    const start = { fromMs: backup.fromMs, toMs: 0, reached: backup.gtids };
     windows.push(extendWindow({ ...start, ...(stop && { stop }) }, archive));
   }
   return windows;

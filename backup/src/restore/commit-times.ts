@@ -2,32 +2,12 @@
 import { formatTimeUs, type RestorePoint } from '@radondb/api';
 import { containsGtids, countGtids, type GtidSet, singleGtid } from '@radondb/api/gtid';
 import type { ScannedTransaction } from '@radondb/mysql/binlog';
-import type { Archive, Span } from '../archiver/chain.ts';
+import { type Dated, JITTER_MS, type Span } from '../archiver/chain.ts';
 import type { SegmentRef } from '../archiver/format.ts';
 
-/** Commit times run backwards by less than this without a wrong clock. */
-const JITTER_MS = 1_000;
 /** Stores round their times, and date a multipart upload by its start. */
 const STORE_JITTER_MS = 60_000;
 const ADVICE = 'Find the last transaction that you need, and restore to its GTID';
-
-type Dated = Pick<SegmentRef, 'to' | 'lastCommitMs'>;
-
-/** The date of the last segment that `gtids` contains whole. 0 if it is unknown or implausible. */
-export function lastCommitWithin(gtids: GtidSet, { spans }: Archive): number {
-  const count = countGtids(gtids);
-  const parts = spans
-    .filter((it) => !it.isInherited && containsGtids(gtids, it.before))
-    .toSorted((a, b) => countGtids(a.before) - countGtids(b.before))
-    .slice(-2)
-    .flatMap(({ summary, segments, lastCommitMs }): readonly Dated[] =>
-      summary ? [{ to: summary.upTo, lastCommitMs }] : segments,
-    )
-    .toSorted((a, b) => a.to - b.to);
-  const lastMs = parts.findLast(({ to }) => to <= count)?.lastCommitMs ?? 0;
-  const nextMs = parts.find(({ to }) => to > count)?.lastCommitMs ?? Infinity;
-  return nextMs < lastMs - JITTER_MS ? 0 : lastMs;
-}
 
 /** The first segment beyond the backup that has a commit after the target, and its span. */
 export function findCut(

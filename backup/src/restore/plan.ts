@@ -11,11 +11,17 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api/gtid';
-import { type Chain, followArchive, isContinued, type Span } from '../archiver/chain.ts';
+import {
+  type Chain,
+  followArchive,
+  isContinued,
+  lastCommitWithin,
+  type Span,
+} from '../archiver/chain.ts';
 import { startMsOf, type TimelineContent } from '../archiver/lineage.ts';
 import { withLatestData } from '../backups/latest.ts';
 import { chooseBranch } from './branches.ts';
-import { describeEarlyCut, findCut, lastCommitWithin } from './commit-times.ts';
+import { describeEarlyCut, findCut } from './commit-times.ts';
 import { RestoreError } from './errors.ts';
 
 export type { TimelineContent };
@@ -116,7 +122,14 @@ export function chooseBackup(content: TimelineContent, point: RestorePoint): Bac
     throw new RestoreError('BackupNotFound', `Timeline ${clusterId} has no complete backup`);
   const problem = `The target is earlier than backup ${oldest.id}`;
   const earliest = `The earliest point that can be restored is ${startOf(content, oldest)}`;
-  throw new RestoreError('TargetUnreachable', [problem, earliest, ...problems].join('. '));
+  // The status can offer this time, because a summary hides the date of the backup's last commit.
+  const misdated = earlier.slice(-1).map(({ id }) => describeMisdated(id));
+  const sentences = [problem, earliest, ...misdated, ...problems];
+  throw new RestoreError('TargetUnreachable', sentences.join('. '));
+}
+
+function describeMisdated(id: string): string {
+  return `Backup ${id} has a transaction that is dated after the target, because the clocks differed. To restore that backup, replace the target with "--backup ${id}"`;
 }
 
 function startOf(content: TimelineContent, backup: BackupManifest): string {

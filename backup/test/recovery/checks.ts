@@ -102,8 +102,6 @@ export async function checkWindow(
         `R2: ${what}, at ${iso(atMs)} of ${describe(window)} in store ${store.description} with ${JSON.stringify(choice)}`,
       );
     if (isAmbiguous && refusal?.code === 'HistoryForked') continue;
-    // The planner passes over a backup with a transaction that is dated after the target.
-    if (refusal && history.some((it) => it.trueMs <= atMs && it.commitUs > unixUs)) continue;
     if (refusal !== undefined) fail(`${refusal.code}: ${refusal.message}`);
     if (isAmbiguous || (world.skewed.has('primary') && history.includes(state))) continue;
     const expected = history.findLast(({ commitUs }) => commitUs <= unixUs);

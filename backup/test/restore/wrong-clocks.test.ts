@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { restorePointOf } from '@radondb/api';
 import { backupFolder } from '@radondb/api/backup';
+import { describeTimelines } from '../../src/restore/describe.ts';
 import { writeRelayFile } from '../../src/restore/relay-file.ts';
 import { readPlan } from '../../src/restore/source.ts';
 import {
@@ -35,7 +36,7 @@ async function aHistory(t, { dated = {}, backups = { 1: 1 }, segmentBytes = 1, s
     const json = JSON.stringify({ ...manifest, consistentAt: timeOf(minute) });
     store.set(`${backupFolder(TIMELINE, manifest.id)}manifest.json`, Buffer.from(json));
   }
-  return async (minute, limits = undefined) => {
+  const restore = async (minute, limits = undefined) => {
     const point = restorePointOf({ time: timeOf(minute) });
     const plan = await readPlan(store, TIMELINE, point, { limits });
     const lastOf = (set) => Number(/\d+$/.exec(String(set))?.[0] ?? 0);
@@ -50,6 +51,7 @@ async function aHistory(t, { dated = {}, backups = { 1: 1 }, segmentBytes = 1, s
     }
     return `${last} ${warnings.join('')}`.trim();
   };
+  return Object.assign(restore, { store });
 }
 
 test('with right clocks, every time is reached without a warning', async (t) => {
@@ -85,4 +87,22 @@ test('a backup from a slow clock does not bring later transactions silently', as
   assert.match(await merged(7.5), /^8 .*already contains .*:8/);
   const alone = await aHistory(t, { backups: { 8: 4 } });
   await assert.rejects(alone(5.5), { code: 'TargetUnreachable', message: /earliest .*00:08:00/ });
+});
+
+test('a recoverable period begins at the first time that a restore accepts', async (t) => {
+  const restore = await aHistory(t, { backups: { 8: 4 } });
+  const [{ recoverable }] = await describeTimelines(restore.store, TIMELINE);
+  assert.deepEqual(recoverable, [{ from: timeOf(8), to: timeOf(12) }]);
+  for (const limits of [undefined, SUMMARIZED]) assert.equal(await restore(8, limits), '8');
+});
+
+test('a time that only a summary offers is refused with two ways that work', async (t) => {
+  const restore = await aHistory(t, { backups: { 8: 4 } });
+  const limits = { chapterKeys: 500, fewestKeys: 1 };
+  const { message } = await restore(5, limits).catch((error) => error);
+  assert.ok(message.includes(`can be restored is ${timeOf(8)}`), message);
+  assert.equal(await restore(8, limits), '8');
+  const [, backup] = /"--backup (\S+)"/.exec(message);
+  const plan = await readPlan(restore.store, { ...TIMELINE, backup }, { kind: 'backup-end' });
+  assert.equal(plan.backup.gtids, String(gtids('1-8')));
 });
