@@ -1,11 +1,18 @@
 /** The steps that the tests of restores on a local cluster share. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { SECRETS } from '@radondb/kube/resources';
+import { withAccess } from '../../cli/src/kube/with-access.ts';
+import type { Minio } from './minio.ts';
 import { findRealMysqld } from './mysqld-sandbox.ts';
 import type { DemoCluster } from './radondb-command.ts';
 
 /** Starts the cluster, and takes a backup in which table `t` has the row 1. */
-export async function startWithBackup(demo: DemoCluster, spec: object): Promise<void> {
+export async function startWithBackup(
+  demo: DemoCluster,
+  spec: object,
+  prepare = async () => {},
+): Promise<void> {
   const version = (await findRealMysqld()).installation.version.slice(0, 3);
   const file = join(demo.folder, 'cluster.yaml');
   const cluster = {
@@ -15,8 +22,33 @@ export async function startWithBackup(demo: DemoCluster, spec: object): Promise<
   };
   await writeFile(file, JSON.stringify({ ...cluster, spec: { mysql: { version }, ...spec } }));
   await demo.ok('up', '--detach', '--timeout', '180s', '--file', file);
+  await prepare();
   await demo.sql('CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)');
   await demo.ok('backup', 'create', 'demo', '--no-verify');
+}
+
+/** As `startWithBackup`, with one member and the bucket as its store. */
+export async function startOnBucket(demo: DemoCluster, minio: Minio, backup = {}): Promise<void> {
+  const store = { s3: { ...minio.settings.s3, credentialsSecret: 'keys' } };
+  const spec = { replicas: 1, backup: { automatic: false, store, ...backup } };
+  await startWithBackup(demo, spec, () => createKeys(demo, minio));
+}
+
+/** Creates the Secret `keys`. */
+export async function createKeys(demo: DemoCluster, { credentials }: Minio): Promise<void> {
+  const { accessKeyId, secretAccessKey } = credentials;
+  const stringData = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
+  const metadata = { namespace: 'default', name: 'keys' };
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata, stringData };
+  await withApi(demo, (client, call) => client.create(SECRETS, secret, call));
+}
+
+/** `work` gets the Kubernetes client, the options of a call, and the whole access. */
+export function withApi(demo: DemoCluster, work) {
+  const options = { data: demo.data, requestTimeout: 20_000 };
+  return withAccess({ env: {}, terminal: null }, options, (it) =>
+    work(it.client, { ...it.call, fieldManager: 'test' }, it),
+  );
 }
 
 /** Waits until the archive has a matching statement, and returns the newest. */

@@ -2,23 +2,19 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openStore } from '@radondb/backup/store';
-import { MYSQL_CLUSTERS, RESTORES, SECRETS } from '@radondb/kube/resources';
+import { MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
 import { enableVersioning } from '../../../backup/test/backups/versioning.ts';
-import { withAccess } from '../../../cli/src/kube/with-access.ts';
 import { startMinio, withoutMinio } from '../../support/minio.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../support/restore-demo.ts';
+import { createKeys, findArchived, startWithBackup, withApi } from '../../support/restore-demo.ts';
 
 const found = await findRealMysqld();
 const named = (name) => ({ namespace: 'default', name });
 
 describe('the past of a cluster', { skip: 'reason' in found ? found.reason : withoutMinio }, () => {
   let [demo, minio, first, time] = Array.of();
-  const api = (work) =>
-    withAccess({ env: {}, terminal: null }, { data: demo.data, requestTimeout: 20_000 }, (it) =>
-      work(it.client, { ...it.call, fieldManager: 'test' }),
-    );
+  const api = (work) => withApi(demo, work);
   const get = (resource, name) => api((client, call) => client.get(resource, named(name), call));
   const tablesOf = async (name) => {
     const out = await demo.ok('mysql', name, '--', '--skip-column-names', '-e', 'SHOW TABLES');
@@ -38,11 +34,8 @@ describe('the past of a cluster', { skip: 'reason' in found ? found.reason : wit
     first = JSON.parse(await demo.read('backup', 'list', '-o', 'json')).items[0].metadata.name;
     ({ time } = await create('u'));
     await create('v');
+    await createKeys(demo, minio);
     await api(async (client, call) => {
-      const { accessKeyId, secretAccessKey } = minio.credentials;
-      const stringData = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
-      const secret = { apiVersion: 'v1', kind: 'Secret', metadata: named('keys'), stringData };
-      await client.create(SECRETS, secret, call);
       const s3 = { ...minio.settings.s3, credentialsSecret: 'keys' };
       const value = { spec: { backup: { store: { volume: null, s3 } } } };
       await client.patch(MYSQL_CLUSTERS, named('demo'), { type: 'merge', value }, call);

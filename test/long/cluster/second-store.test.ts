@@ -7,10 +7,10 @@ import { LOCAL_STORE } from '@radondb/api';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { boxLayout } from '../../../box/src/data-folder/layout.ts';
-import { withAccess } from '../../../cli/src/kube/with-access.ts';
 import { startMinio, withoutMinio } from '../../support/minio.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
+import { withApi } from '../../support/restore-demo.ts';
 import { BULK, copyUpTo } from '../../support/second-store.ts';
 import { eventually } from '../../support/wait.ts';
 
@@ -44,10 +44,7 @@ test('a cluster comes back from its second store, and never starts empty', { ski
     file,
     JSON.stringify({ apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata, spec }),
   );
-  const api = (work) =>
-    withAccess({ env: {}, terminal: null }, { data: demo.data, requestTimeout: 20_000 }, (it) =>
-      work(it.client, { ...it.call, fieldManager: 'test' }),
-    );
+  const api = (work) => withApi(demo, work);
   const patch = (value) =>
     api((client, call) => client.patch(MYSQL_CLUSTERS, metadata, { type: 'merge', value }, call));
   async function up() {
