@@ -365,7 +365,7 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     );
     using _open = { [Symbol.dispose]: () => session.close() };
     await session.value("SELECT GET_LOCK('radondb restore', 0)");
-    await sql(/run (KILL \d+)/.exec(await restore(1, ...COPY_OF_LOG))[1]);
+    await sql(/run (KILL \d+)/.exec(await restore(1, '--table', 'shop.log', '--as', 'unused'))[1]);
     assert.equal(await sql("SELECT GET_LOCK('radondb restore', 10)"), '1');
     await assertTidy();
   });

@@ -21,7 +21,7 @@ export class Turn implements AsyncDisposable {
   readonly #hasMoved: () => Promise<boolean>;
   readonly #others: ByteConnection[] = [];
   readonly #end = new AbortController();
-  #loss: unknown = null;
+  #loss: Error | null = null;
 
   private constructor(
     session: ByteConnection,
@@ -43,7 +43,8 @@ export class Turn implements AsyncDisposable {
       const server = await session.value(SERVER);
       const hasMoved = async (): Promise<boolean> => {
         const other = await route.open();
-        return (await other.value(SERVER).finally(() => other.end())) !== server;
+        await using _other = { [Symbol.asyncDispose]: () => other.end() };
+        return (await other.value(SERVER)) !== server;
       };
       return new Turn(session, memory ?? storedRecord(session), hasMoved);
     } catch (error) {
@@ -91,7 +92,7 @@ export class Turn implements AsyncDisposable {
     }, LATE_MS);
     run()
       .catch((error: unknown) => {
-        this.#loss = error;
+        this.#loss = error as Error;
         this.#closeOthers();
       })
       .finally(() => clearInterval(watch));

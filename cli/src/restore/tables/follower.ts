@@ -39,7 +39,7 @@ export class Follower {
   readonly #stop: AbortSignal;
   readonly #over = new AbortController();
   #running: Promise<void> = Promise.resolve();
-  #error: unknown = null;
+  #error: Error | null = null;
   #progress = '';
   #shown = 0;
   #answered: number | undefined;
@@ -63,7 +63,7 @@ export class Follower {
     this.#running = runRestore(cluster, id, routes.ports(this.#request, own)).then(
       () => {},
       (error: unknown) => {
-        this.#error = error;
+        this.#error = error as Error;
       },
     );
   }

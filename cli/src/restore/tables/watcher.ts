@@ -39,8 +39,11 @@ export class Watcher implements RestoreRecord, AsyncDisposable {
     if (typeof session === 'string') {
       watcher.whyInMemory = session;
       watcher.isBlind = session.startsWith('permission');
-    } else if ((await openRecord(session).finally(() => session.end())) === null)
-      watcher.whyInMemory = `a newer agent. Upgrade the operator, and run: ${restart}`;
+    } else {
+      await using _session = { [Symbol.asyncDispose]: () => session.end() };
+      if ((await openRecord(session)) === null)
+        watcher.whyInMemory = `a newer agent. Upgrade the operator, and run: ${restart}`;
+    }
     if (watcher.whyInMemory !== null) watcher.memory = memoryRecord();
     return watcher;
   }
