@@ -21,6 +21,7 @@ const SAMPLES = [
   ['json', 'table'],
   ['json', 'env'],
   ['8.4', '9.7'],
+  ['insert', 'delete'],
 ];
 
 function commandAt(path: readonly number[]): Command {

@@ -129,8 +129,8 @@ async function damage() {
     trigger('later'),
   ]);
   const gtid = await until('the damage is archived', async () => {
-    const found = await plugin(['backup', 'find', 'shop', '--match', 'the restore point']).ended();
-    return /[\da-f-]{36}:\d+(?= )/.exec(found)?.[0];
+    const find = ['backup', 'find', 'shop', '--match', 'the restore point', '-o', 'json'];
+    return /"gtid": ?"(.*?)"/.exec(await plugin(find).ended())?.[1];
   });
   return ['restore', 'shop', '--before-gtid', gtid];
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
 import { begin, runRestore, storedRecord } from '../../transfer/src/tables/index.ts';
-import { wantedOf } from '../../transfer/src/tables/wanted.ts';
+import { wantedByDatabase, wantedOf } from '../../transfer/src/tables/wanted.ts';
 import { findRealMysqld } from '../support/mysqld-sandbox.ts';
 import { openTransfer } from '../support/table-transfer.ts';
 
@@ -225,6 +225,16 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
     await run((sql) => /^CREATE .*VIEW `b`/.test(sql));
     assert.deepEqual(await run(), { keepsScratch: false });
     assert.deepEqual(await servers.live('TABLE shop.b'), [['1']]);
+  });
+
+  it('does not repeat the first of several databases', async () => {
+    await servers.scratch('CREATE DATABASE two', 'CREATE TABLE two.u (id INT KEY) SELECT 5 AS id');
+    const wanted = wantedByDatabase({ table: ['shop.t', 'two.u'], suffix: '_old' });
+    await record(TABLE, { wanted });
+    await run((sql) => /^INSERT INTO `radondb-restore-new`.`u`/.test(sql));
+    assert.deepEqual(await run(), { keepsScratch: false });
+    assert.deepEqual((await said()).match(/into `\w+`/g), ['into `shop_old`', 'into `two_old`']);
+    assert.deepEqual(await servers.live('DROP DATABASE shop_old', 'TABLE two_old.u'), [['5']]);
   });
 
   it('fails after five interrupted copies', async () => {

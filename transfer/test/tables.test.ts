@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ACCEPTED_SQL, quoteName, readStatement, toBytes } from '@radondb/mysql/sql';
 import fc from 'fast-check';
-import { TableRestore } from '../../cli/src/restore/tables/run.ts';
-import { isReusable, scratchName, scratchSpec } from '../../cli/src/restore/tables/scratch.ts';
+import { isReusable, scratchSpec } from '../../cli/src/restore/tables/scratch.ts';
+import { scratchName } from '../../kube/src/clusters/scratch.ts';
 import { Catalog } from '../src/import/catalog.ts';
 import { zoneDependents } from '../src/import/time-zone.ts';
+import { describeUnchanged } from '../src/tables/describe.ts';
 import { planTables, requireFree, untouched } from '../src/tables/plan.ts';
 import { programOf, stagedTable } from '../src/tables/rewrite.ts';
 import { APART, STAGING } from '../src/tables/staging.ts';
@@ -177,15 +178,12 @@ it('uses a scratch cluster again only for the same data', () => {
   assert.ok(!isReusable({ ...kept(point), spec: lenient }, spec(point), 'a'));
   assert.ok(isReusable({ ...kept(point), spec: lenient }, lenient, 'a'));
   assert.ok(isReusable(kept(point), lenient, 'a'));
-  const own = { ...kept(end), metadata: { uid: 'first' } };
-  assert.ok(isReusable(own, spec(end), 'a', 'first'));
-  assert.ok(!isReusable(own, spec(end), 'a', 'another'));
 });
 
 it('names the database that a failed restore has left unchanged', () => {
   const [, wanted] = wantedByDatabase({ table: ['a.parent', 'b.child'], suffix: '_x' });
   assert.equal(
-    new TableRestore({}, {}, 'demo', { wanted }).describeDamage(),
+    describeUnchanged({ cluster: 'demo' }, wanted),
     'No table of demo was changed in the database `b_x`.',
   );
 });

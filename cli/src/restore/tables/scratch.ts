@@ -24,8 +24,6 @@ const LOOK_EVERY_MS = 250;
 /** MySQL 8.4 can report error 1524 for an account that does not exist yet. */
 const ACCESS_DENIED = /MySQL error (1045|1524):/;
 
-export { scratchName };
-
 /** It leaves no volume behind, and no event changes its data after the restore point. */
 export function scratchSpec(copy: MysqlCluster['spec']): MysqlCluster['spec'] {
   const { mysql, storage, pod, networkPolicy, tls, bootstrap } = copy;
