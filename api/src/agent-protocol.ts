@@ -30,6 +30,7 @@ export * from './agent-protocol/endpoints.ts';
 export * from './agent-protocol/events.ts';
 export * from './agent-protocol/force-apply.ts';
 export type { HeldVolume } from './agent-protocol/held-volume.ts';
+export * from './agent-protocol/history.ts';
 export * from './agent-protocol/host-patterns.ts';
 export * from './agent-protocol/init-sql.ts';
 export * from './agent-protocol/instance.ts';

@@ -224,6 +224,7 @@ const clusterConfigSchema = Type.Object({
   warmReplicas: Type.Optional(Type.Boolean()),
   waitForDDL: Type.Optional(Type.Boolean()),
   memoryGuard: Type.Optional(Type.Boolean()),
+  noHistory: Type.Optional(Type.Boolean()),
   logs: Type.Optional(logSettingsSchema),
   binlogRetention: Type.Optional(binlogRetentionSchema),
   maxEvidenceBytes: Type.Optional(Type.Integer({ minimum: 0 })),

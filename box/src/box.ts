@@ -33,7 +33,9 @@ import { writeFileAtomic } from './files/write-file-atomic.ts';
 import { createBoxLog } from './log.ts';
 import { type MachineOptions, startMachine } from './machine.ts';
 import { serveKeptPage } from './page/kept-port.ts';
+import { localHistory } from './page/local-history.ts';
 import type { StatusPage } from './page/server.ts';
+import { LOCAL_SOURCE } from './page/source.ts';
 import { PodAddresses } from './pods/addresses.ts';
 import type { RunningNode } from './pods/run-node.ts';
 import { tokensOfKube, tokensOfOwnApi } from './pods/service-account.ts';
@@ -185,10 +187,12 @@ class RunningBox implements Box {
     await writeFileAtomic(layout.kubeconfig, kubeconfig, { mode: 0o600 });
     const { client, close } = clientOf(api);
     this.#closeClient = close;
-    this.#page = await serveKeptPage(layout, () => {
+    const views = (): readonly ClusterView[] => {
       void this.#refresh();
       return this.views();
-    });
+    };
+    const history = localHistory(client, signal);
+    this.#page = await serveKeptPage(layout, views, { ...LOCAL_SOURCE, history });
     await dropCopiedWorkloads(layout, client, signal);
     await this.#applyOrResume(client, tools);
     const issueToken = kube ? tokensOfKube(api, this.#ended.signal) : tokensOfOwnApi(layout.api);

@@ -193,6 +193,37 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
     assert.equal(await replicaCatchesUp(), true);
   });
 
+  it('a client that only made the row lock of another transaction explicit is no blocker', async () => {
+    const id = ++nextId;
+    const xa = (...statements) => holding(primary, statements);
+    await xa(
+      "XA START 'x'",
+      `INSERT INTO shop.t (id) VALUES (${id})`,
+      "XA END 'x'",
+      "XA PREPARE 'x'",
+    );
+    await replicaCatchesUp();
+    const bystander = await holding(replica, ['BEGIN', 'SET innodb_lock_wait_timeout = 1']);
+    await assert.rejects(
+      bystander.query(`SELECT * FROM shop.t WHERE id = ${id} FOR SHARE`),
+      /timeout/,
+    );
+    // Only the replica still has the prepared transaction, so its applier waits for the row.
+    await xa('SET sql_log_bin = 0', "XA ROLLBACK 'x'");
+    await write(`INSERT INTO shop.t (id) VALUES (${id})`);
+    const rows = (sql) => replica.server.sql.rows('test', sql);
+    const waits = () => rows('SELECT * FROM performance_schema.data_lock_waits');
+    await eventually('the applier waits', async () => (await waits()).length > 0);
+    try {
+      assert.deepEqual(await findApplierBlockers({ rows }), []);
+    } finally {
+      await rows('SET GLOBAL super_read_only = OFF');
+      await rows("XA ROLLBACK 'x'");
+      await rows('SET GLOBAL super_read_only = ON');
+    }
+    assert.equal(await replicaCatchesUp(), true);
+  });
+
   it("the operator's own sessions are told apart", async () => {
     await write(
       "CREATE USER radondb_own IDENTIFIED BY 'own'",

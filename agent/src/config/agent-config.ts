@@ -117,6 +117,8 @@ export interface AgentConfig {
   readonly waitForDDL?: boolean | undefined;
   /** `spec.ha.memoryGuard`. It changes while the agent runs. */
   readonly memoryGuard?: boolean | undefined;
+  /** `spec.monitoring.history` is false. It changes while the agent runs. */
+  readonly noHistory?: boolean | undefined;
   /** `spec.binlog.endpoint`. It changes while the agent runs. */
   readonly binlogEndpoint?: boolean | undefined;
   readonly singleConsumerAccounts?: readonly string[] | undefined;

@@ -22,7 +22,7 @@ type Identity = Pick<MemberRecord, 'member' | 'clusterId'>;
 const FOLDER = 'mysql.snapshot';
 /** In the data directory, so that it moves with the data. */
 const ORIGIN_FILE = 'radondb-snapshot.json';
-const DONOR_ENTRIES = /^(raft|evidence|logs|tmp|restore|mysql\..+)$/;
+const DONOR_ENTRIES = /^(raft|evidence|history|logs|tmp|restore|mysql\..+)$/;
 /** Files that name the donor's server or its process. */
 const SERVER_IDENTITY_FILES = ['auto.cnf', 'mysqld.pid', 'mysqld.sock', 'mysqld.sock.lock'];
 

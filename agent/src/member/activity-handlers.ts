@@ -2,6 +2,7 @@
 import { isKillableSql } from '@radondb/mysql/accounts';
 import { readActivity } from '@radondb/mysql/activity';
 import { Turn } from '@radondb/runtime';
+import { historyFolder, readHistoryFiles } from '../history/files.ts';
 import type { AgentHandlers } from '../http/agent-api.ts';
 import { ApiFailureError } from '../http/api-failure.ts';
 import { endSession } from '../mysqld/disk-writers.ts';
@@ -12,9 +13,11 @@ const QUERY_MS = 10_000;
 export function activityHandlers(
   { server, config, log }: Needs<'server' | 'config' | 'log'>,
   ownUsers: readonly string[],
-): Pick<AgentHandlers, 'activity' | 'killSession'> {
+): Pick<AgentHandlers, 'activity' | 'history' | 'killSession'> {
   // Several viewers share one of the agent's connections.
   const sampling = new Turn();
+  // On a stalled disk, readers must not occupy the threads that raft needs for its own files.
+  const reading = new Turn();
   const refusal = (message: string) => new ApiFailureError(409, 'REFUSED', message);
   const running = () => {
     if (server.state !== 'up') throw refusal(`mysqld is not running on ${config.member}`);
@@ -28,6 +31,12 @@ export function activityHandlers(
           return rows.map((row) => Object.values(row).map((it) => String(it ?? '')));
         }),
       ),
+    history: (request, { signal }) =>
+      reading.take(async () => {
+        signal.throwIfAborted();
+        const answer = await readHistoryFiles(historyFolder(config.directory), request);
+        return { ...answer, isOff: config.noHistory === true };
+      }),
     killSession: ({ id }, { signal }) =>
       running().write(
         { what: 'close a session', deadlineMs: QUERY_MS, signal },

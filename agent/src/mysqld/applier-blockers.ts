@@ -5,6 +5,7 @@
 
 import { escapeControls } from '@radondb/api/logs';
 import { isNotOperatorSql } from '@radondb/api/v1';
+import { transactionThreadSql } from '@radondb/mysql/activity';
 import type { Session } from '@radondb/mysql/client';
 import { isClient } from './observe.ts';
 
@@ -43,7 +44,8 @@ const LOCK_HOLDERS = `
       WHERE (wanted.LOCK_STATUS = 'PENDING' AND held.LOCK_TYPE IN (${STRONG_LOCKS}))
         OR (held.LOCK_STATUS = 'GRANTED' AND wanted.LOCK_STATUS = 'PENDING' AND wanted.LOCK_TYPE IN (${STRONG_LOCKS}))
         OR (held.LOCK_STATUS = 'GRANTED' AND applier.awaits_flush AND wanted.OBJECT_TYPE = 'TABLE')
-    UNION SELECT waits.BLOCKING_THREAD_ID, 'row lock', TRUE FROM applier
+    UNION SELECT COALESCE(${transactionThreadSql('waits.BLOCKING_ENGINE_TRANSACTION_ID')}, waits.BLOCKING_THREAD_ID),
+        'row lock', TRUE FROM applier
       JOIN performance_schema.data_lock_waits waits ON waits.REQUESTING_THREAD_ID = applier.THREAD_ID`;
 
 /**

@@ -97,6 +97,7 @@ export class Settings {
       ...(deps.cluster.warmReplicas && { warmReplicas: true }),
       ...(deps.cluster.waitForDDL && { waitForDDL: true }),
       ...(deps.cluster.memoryGuard && { memoryGuard: true }),
+      ...(deps.cluster.noHistory && { noHistory: true }),
       ...(deps.cluster.binlogEndpoint && { binlogEndpoint: true }),
       ...(deps.cluster.endBlockingSessions && {
         endBlockingSessions: deps.cluster.endBlockingSessions,
@@ -243,6 +244,7 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     warmReplicas: { enumerable: true, get: () => settings.ha.warmReplicas },
     waitForDDL: { enumerable: true, get: () => settings.ha.waitForDDL },
     memoryGuard: { enumerable: true, get: () => settings.ha.memoryGuard },
+    noHistory: { enumerable: true, get: () => settings.ha.noHistory },
     readFallback: { enumerable: true, get: () => settings.ha.readFallback },
     binlogEndpoint: { enumerable: true, get: () => settings.ha.binlogEndpoint },
     singleConsumerAccounts: { enumerable: true, get: () => settings.ha.singleConsumerAccounts },

@@ -7,6 +7,7 @@ import { blockingSessions } from './blocking-sessions.ts';
 import { emptiedTables } from './emptied-tables.ts';
 import { eventStatus } from './event-status.ts';
 import { evidenceRetention } from './evidence-retention.ts';
+import { recordHistory } from './history.ts';
 import { initSql } from './init-sql.ts';
 import { measureLoad } from './load.ts';
 import { memoryGuard } from './memory-guard.ts';
@@ -46,6 +47,7 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   binlogRetention,
   evidenceRetention,
   measureLoad,
+  recordHistory,
   volumeUsage,
   warmPool,
 ];

@@ -43,6 +43,8 @@ export interface MemberView {
   observation(): MysqlObservation | null;
   /** Null while mysqld does not run. */
   mysqldPid(): number | null;
+  /** When mysqld last ended without a complete shutdown, as a Unix time. */
+  crashedAtMs(): number | null;
   /** The last status of the other site; null if there is none, or it has not answered yet. */
   peerSite(): PeerSiteStatus | null;
   /** Reads the transactions that no failover can undo; null unless this is the open primary. */

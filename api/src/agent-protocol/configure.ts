@@ -34,6 +34,8 @@ const haSettingsSchema = Type.Object({
   waitForDDL: Type.Optional(flag),
   /** Absent: no session is closed for its memory use. */
   memoryGuard: Type.Optional(flag),
+  /** Absent: the load history is recorded. */
+  noHistory: Type.Optional(flag),
   /** Absent: the default log settings. */
   logs: Type.Optional(logSettingsSchema),
   /** Absent: binlogs are never purged. */

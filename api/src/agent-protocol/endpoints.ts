@@ -21,6 +21,7 @@ import { parseEventsAnswer } from './events.ts';
 import { parseFenceRequest } from './fence.ts';
 import { parseForceApplyRequest } from './force-apply.ts';
 import { parseHeldVolume } from './held-volume.ts';
+import { parseHistoryAnswer, parseHistoryRequest } from './history.ts';
 import { parseHostPatternsAnswer } from './host-patterns.ts';
 import { parseInstanceAnswer } from './instance.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
@@ -189,6 +190,14 @@ export const AGENT_ENDPOINTS = {
   },
   /** The sessions, locks and statement digests of this member. */
   activity: { method: 'GET', path: '/v1/activity', callers: OPERATORS, answer: parseActivityRows },
+  /** The files of this member's load history. */
+  history: {
+    method: 'POST',
+    path: '/v1/history',
+    callers: OPERATORS,
+    request: parseHistoryRequest,
+    answer: parseHistoryAnswer,
+  },
   /** Closes a client's session, as `radondb.kill_session` does. */
   killSession: {
     method: 'POST',

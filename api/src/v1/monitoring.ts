@@ -87,7 +87,15 @@ const exporterSchema = Type.Object(
 
 /** `spec.monitoring` */
 export const monitoringSchema = Type.Object(
-  { exporter: Type.Optional(exporterSchema) },
+  {
+    exporter: Type.Optional(exporterSchema),
+    history: Type.Optional(
+      Type.Boolean({
+        description:
+          'Each member records seven days of load, statements and lock holders on its volume, for `radondb top --since`. A change needs no restart. Default: true.',
+      }),
+    ),
+  },
   { ...closed, description: 'Monitoring beyond the metrics that every member serves.' },
 );
 

@@ -7,6 +7,7 @@ import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { takeFreePort } from '../ports/free-port.ts';
 import { type StatusPage, serveStatusPage } from './server.ts';
+import type { PageSource } from './source.ts';
 
 const FIRST_PORT = 13_380;
 
@@ -17,19 +18,20 @@ const FIRST_PORT = 13_380;
 export async function serveKeptPage(
   layout: BoxLayout,
   views: () => readonly ClusterView[],
+  source?: PageSource,
 ): Promise<StatusPage> {
   const file = join(layout.root, 'page.json');
   const value = await readJson(file).catch(() => null);
   const kept = isRecord(value) && typeof value['port'] === 'number' ? value['port'] : null;
   if (kept !== null) {
-    const page = await serveStatusPage(kept, views).catch(() => null);
+    const page = await serveStatusPage(kept, views, source).catch(() => null);
     if (page !== null) return page;
   }
   const seen = new Set<number>();
   for (;;) {
     const port = await takeFreePort(FIRST_PORT, seen);
     try {
-      const page = await serveStatusPage(port, views);
+      const page = await serveStatusPage(port, views, source);
       await writeFileAtomic(file, `${JSON.stringify({ port })}\n`);
       return page;
     } catch (error) {

@@ -3,6 +3,7 @@ import { isTrue } from '@radondb/api';
 import { describeLag, describeRecoverable, needsAttention } from '@radondb/api/status';
 import type { ClusterView, MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
+import { renderHistoryFrame } from './history.ts';
 import { type Html, html } from './html.ts';
 import type { Loads } from './load-history.ts';
 import { LOCAL_SOURCE, type PageSource } from './source.ts';
@@ -37,6 +38,7 @@ function renderCluster(view: ClusterView, loads: Loads, source: PageSource): Htm
     ${problems(view)}
     <div class="topology">${members.map((member) => memberCard(member, viewOf(view, member)))}</div>
     ${renderCharts(names, loads)}
+    ${renderHistoryFrame(cluster)}
     ${endpoints(view, source)}
     ${failovers(view.failovers)}
   </section>`;

@@ -5,6 +5,7 @@ import { listen } from '@radondb/runtime/http';
 import express, { type Express, type RequestHandler, type Response } from 'express';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { renderDocument } from './document.ts';
+import { historyRoutes } from './history.ts';
 import { LoadSampler } from './load-sampler.ts';
 import { renderClusters } from './render.ts';
 import { LOCAL_SOURCE, type PageSource } from './source.ts';
@@ -30,7 +31,7 @@ export async function serveStatusPage(
   const readers = new Set<Response>();
   const sampler = new LoadSampler(source);
   const render = (): string => renderClusters(views(), sampler.loads, source);
-  const server = createServer(pageApp(render, readers, source));
+  const server = createServer(pageApp(render, readers, views, source));
   await listen(server, { host: LOOPBACK, port });
   const address = server.address();
   const taken = typeof address === 'object' && address !== null ? address.port : port;
@@ -70,7 +71,12 @@ export async function serveStatusPage(
 }
 
 /** Serves the page and its event stream. All routes are read-only. */
-function pageApp(render: () => string, readers: Set<Response>, source: PageSource): Express {
+function pageApp(
+  render: () => string,
+  readers: Set<Response>,
+  views: () => readonly ClusterView[],
+  source: PageSource,
+): Express {
   const app = express();
   app.disable('x-powered-by');
   app.use(refuseForeignHosts);
@@ -92,6 +98,7 @@ function pageApp(render: () => string, readers: Set<Response>, source: PageSourc
     readers.add(response);
     response.once('close', () => readers.delete(response));
   });
+  app.use(historyRoutes(views, source));
   app.use((_request, response) => {
     response.status(404).type('text').send('There is only one page here: /\n');
   });

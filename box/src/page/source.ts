@@ -1,5 +1,6 @@
 /** What differs between the page of a local runtime and that of a Kubernetes namespace. */
-import { MEMBER_PORTS, type MemberStatus } from '@radondb/api';
+import { MEMBER_PORTS, type MemberStatus, type MysqlCluster } from '@radondb/api';
+import type { HistoryReport, ReportOptions } from '@radondb/api/history';
 import { commandName } from '@radondb/runtime/command';
 
 export interface PageSource {
@@ -7,6 +8,7 @@ export interface PageSource {
   command(words: string): string;
   /** The text of a member's metrics endpoint. */
   scrape(member: MemberStatus, signal: AbortSignal): Promise<string>;
+  history(cluster: MysqlCluster, options: ReportOptions): Promise<HistoryReport>;
   /** Why no status can be shown now; null if it can. */
   problem(): string | null;
 }
@@ -18,6 +20,7 @@ export const LOCAL_SOURCE: PageSource = {
     if (host === undefined) throw new Error('its agent does not answer');
     return await fetchMetrics({ host, port: MEMBER_PORTS.metrics }, signal);
   },
+  history: () => Promise.reject(new Error('The cluster is not running yet.')),
   problem: () => null,
 };
 

@@ -67,6 +67,16 @@ svg { display: block; width: 100%; height: 14px; border-radius: 4px; background:
 .chart svg { height: 100px; margin-top: 8px; overflow: visible; }
 .chart path { fill: none; stroke-width: 1.5; stroke-linejoin: round; vector-effect: non-scaling-stroke; }
 path.s0 { stroke: var(--s0); } path.s1 { stroke: var(--s1); } path.s2 { stroke: var(--s2); } path.s3 { stroke: var(--s3); } path.s4 { stroke: var(--s4); } path.s5 { stroke: var(--s5); } path.s6 { stroke: var(--s6); } path.s7 { stroke: var(--s7); }
+.history { margin-top: 14px; background: var(--card); border: 1px solid var(--line); border-radius: 12px; padding: 12px 16px; }
+.controls { display: flex; flex-wrap: wrap; align-items: center; gap: 6px; } .controls small { margin: 0 auto 0 6px; color: var(--dim); }
+.controls button, .controls select { font: inherit; font-size: 12px; padding: 2px 9px; color: var(--text); background: var(--bg); border: 1px solid var(--line); border-radius: 6px; cursor: pointer; }
+.controls button[aria-pressed=true] { color: var(--accent); background: var(--accent-bg); font-weight: 600; }
+.history .u-select { background: var(--accent); opacity: .18; } .legend i.line { height: 5px; border-top: 1px dashed var(--text); border-radius: 0; }
+.report { margin-top: 10px; font-size: 13px; overflow-x: auto; }
+.report table { width: 100%; margin-top: 10px; border-collapse: collapse; font-size: 12.5px; }
+.report caption { text-align: left; font-weight: 600; } .report th { color: var(--dim); font-size: 11px; font-weight: 500; text-align: left; }
+.report th, .report td { padding: 3px 12px 3px 0; vertical-align: top; white-space: nowrap; border-bottom: 1px solid var(--line); }
+.report td:last-child { width: 100%; min-width: 260px; white-space: normal; overflow-wrap: anywhere; }
 .empty { color: var(--dim); } footer { color: var(--dim); font-size: 12px; }
 @media (max-width: 760px) { .what { display: flex; flex-wrap: wrap; } body { padding: 14px; } .facts { margin-left: 0; width: 100%; } .member dl { grid-template-columns: repeat(2, auto); } }
 `;

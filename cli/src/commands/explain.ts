@@ -1,8 +1,11 @@
+import { messageOf } from '@radondb/runtime';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
 import { operationLines } from '../explain/operations.ts';
 import { timelineLines } from '../explain/timeline.ts';
 import { getCluster } from '../kube/clusters.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { explainKubeError } from '../kube/explain-error.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
@@ -21,28 +24,35 @@ export function explainCommand(context: Context): Command {
       .option('--last <count>', 'number of entries to show, newest first', parseCount, 3)
       .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table'),
   ).action(async (name: string, options: Options) => {
-    const { failovers, operations, oomKills } = await withAccess(
-      context,
-      options,
-      async (access) => {
-        const { status } = await getCluster(access, name);
-        return {
-          failovers: (status?.failovers ?? []).slice(0, options.last),
-          operations: (status?.operations ?? []).slice(0, options.last),
-          oomKills: (status?.oomKills ?? []).slice(0, options.last),
-        };
-      },
-    );
-    const { terminal } = context;
-    terminal.out(render(failovers, name, options.output, terminal));
-    if (options.output !== 'table') return;
-    const kills = oomKills.map(
+    await withAccess(context, options, (access) => explain(context, access, name, options));
+  });
+}
+
+async function explain(
+  { terminal }: Context,
+  access: KubeAccess,
+  name: string,
+  { last, output }: Options,
+): Promise<void> {
+  const cluster = await getCluster(access, name);
+  const { failovers = [], operations = [], oomKills = [] } = cluster.status ?? {};
+  terminal.out(render(failovers.slice(0, last), name, output, terminal));
+  if (output !== 'table') return;
+  const kills = oomKills
+    .slice(0, last)
+    .map(
       (it) => `${it.at}  ${it.member} ran out of memory, and the kernel killed its ${it.killed}`,
     );
-    if (operations.length > 0)
-      terminal.out(`\n${operationLines(operations, terminal).join('\n')}\n`);
-    if (kills.length > 0) terminal.out(`\n${kills.join('\n')}\n`);
-  });
+  if (operations.length > 0)
+    terminal.out(`\n${operationLines(operations.slice(0, last), terminal).join('\n')}\n`);
+  if (kills.length > 0) terminal.out(`\n${kills.join('\n')}\n`);
+  const { lastMomentsLines } = await import('../explain/last-moments.ts');
+  const lines = await lastMomentsLines(access, cluster, last).catch((error: unknown) =>
+    failovers.slice(0, last).some(({ kind }) => kind === 'failover')
+      ? ['', `Cannot show what ran before the failover: ${messageOf(explainKubeError(error))}`]
+      : [],
+  );
+  terminal.out(lines.map((it) => `${it}\n`).join(''));
 }
 
 function render(

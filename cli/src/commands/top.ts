@@ -5,6 +5,7 @@ import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { withKubeOptions } from '../kube/kube-options.ts';
 import { createScreen } from '../output/screen.ts';
+import { parseTimeOrAge } from '../restore/options.ts';
 import { activityLines } from '../top/render.ts';
 import { type WatchOptions, watchActivity } from '../top/watch.ts';
 
@@ -12,16 +13,29 @@ const SHORTEST_INTERVAL_MS = 500;
 
 interface Options extends WatchOptions {
   readonly once?: boolean;
+  readonly since?: number;
+  readonly until?: number;
   readonly output: 'table' | 'json';
 }
 
 export function topCommand(context: Context): Command {
   return withKubeOptions(
     new Command('top')
-      .description('Show queries per second, sessions, lock waits and expensive statements')
+      .description(
+        'Show queries per second, sessions, lock waits and expensive statements, now or in the past',
+      )
       .argument('<name>', 'name of the cluster')
       .argument('[member]', 'name of a member to show instead of the primary')
       .option('--replica', 'show a replica instead of the primary')
+      .addOption(
+        new Option(
+          '--since <time>',
+          'show the history from a time, or from an age such as 8h or 2d',
+        )
+          .argParser(parseTimeMs)
+          .conflicts(['interval', 'sort']),
+      )
+      .option('--until <time>', 'end of that period (default: now)', parseTimeMs)
       .option('--once', 'print one report and exit (the default for JSON and without a terminal)')
       .addOption(durationOption('--interval <duration>', 'time between two samples', 2_000))
       .addOption(
@@ -40,7 +54,13 @@ export function topCommand(context: Context): Command {
       command.error(`error: --interval must be at least ${SHORTEST_INTERVAL_MS}ms`);
     if (member !== undefined && options.replica === true)
       command.error('error: --replica cannot be used with a member');
-    await top(context, { ...options, name, member });
+    const { since } = options;
+    if (since === undefined) {
+      if (options.until !== undefined) command.error('error: --until needs --since');
+      return await top(context, { ...options, name, member });
+    }
+    const { showPast } = await import('../top/past.ts');
+    await showPast(context, { ...options, name, member, since });
   });
 }
 
@@ -73,6 +93,10 @@ async function top(context: Context, options: Options): Promise<void> {
       await sleep(options.interval);
     }
   }
+}
+
+function parseTimeMs(text: string): number {
+  return parseTimeOrAge(text.replace(/^(\d{1,4})d/, (_, days) => `${24 * days}h`)) / 1_000;
 }
 
 function parseLimit(text: string): number {

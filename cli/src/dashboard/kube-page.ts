@@ -7,7 +7,9 @@ import { codeOf, messageOf } from '@radondb/runtime';
 import { PortInUseError } from '@radondb/runtime/command';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
+import { explainKubeError } from '../kube/explain-error.ts';
 import { type Forwarding, forwardPort } from '../kube/forward.ts';
+import { historyReport } from '../top/history.ts';
 import { kubeView } from './kube-view.ts';
 
 const POLL_MS = 1_000;
@@ -44,6 +46,10 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
         throw new Error(forwarding.failure() ?? messageOf(error));
       });
     },
+    history: (cluster, period) =>
+      historyReport(access, cluster, period).catch((error: unknown) => {
+        throw explainKubeError(error);
+      }),
     problem: () =>
       failure ?? (views.length === 0 ? `No MysqlCluster in namespace ${access.namespace}` : null),
   };

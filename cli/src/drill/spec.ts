@@ -35,6 +35,7 @@ export const COPIED: readonly string[] = Object.entries({
   '.networkPolicy': 'enabled',
   '.tls': 'mode',
   '.logs': 'error.level slow.enabled slow.threshold audit.enabled',
+  '.monitoring': 'history',
   '.monitoring.exporter': 'enabled image collectors resources',
   '.backup': 'serviceAccountAnnotations archive.enabled archive.interval',
   '.backup.encryption': 'recipients identitySecret',

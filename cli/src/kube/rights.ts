@@ -28,6 +28,7 @@ const core = (resource: string, verbs: readonly string[], subresource?: string):
 });
 const optional = (right: Right): Right => ({ ...right, optional: true });
 const EVENTS: Right = { group: 'events.k8s.io', resource: 'events', verbs: ['list'] };
+const LIST_BACKUPS: Right = { group: 'radondb.com', resource: 'backups', verbs: ['list'] };
 const CONNECT: readonly Right[] = [
   read(['get']),
   core('secrets', ['get']),
@@ -42,8 +43,8 @@ const ASK_AGENT: readonly Right[] = [
 
 export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze({
   status: [read(['get', 'list']), optional(core('pods', ['list'])), optional(EVENTS)],
-  explain: [read(['get'])],
-  dashboard: [read(['get', 'list']), optional(core('pods', ['get', 'create'], 'portforward'))],
+  explain: [read(['get']), ...ASK_AGENT.map(optional)],
+  dashboard: [read(['get', 'list']), ...ASK_AGENT.map(optional), optional(LIST_BACKUPS)],
   // Each operation has a command of its name; `restart` also restarts a single member.
   ...Object.fromEntries(
     OPERATIONS.filter((it) => it !== 'restart-member').map((it) => [it, [read(['get', 'patch'])]]),
@@ -100,7 +101,7 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
     optional({ ...core('persistentvolumes', ['get']), clusterWide: true }),
   ],
   undo: [...CONNECT, core('pods', ['get'])],
-  top: [...CONNECT, optional(core('pods', ['get']))],
+  top: [...CONNECT, optional(core('pods', ['get'])), optional(LIST_BACKUPS)],
   'kill-session': [...CONNECT, core('pods', ['get'])],
   upgrade: [...CONNECT, core('pods', ['get'])],
   logs: [read(['get']), core('pods', ['get'], 'log')],

@@ -1,5 +1,6 @@
 /** What `top` shows, computed from two samples. It is also the JSON output. */
 import { redactStatement } from '@radondb/api/logs';
+import { HOUSEKEEPING } from '@radondb/mysql/activity';
 import type { Digest, Lock, Sample, Session, Thread } from './sample.ts';
 
 export interface LockWait extends Pick<Lock, 'kind' | 'object'> {
@@ -45,10 +46,7 @@ export interface ActivityOptions {
   readonly limit: number;
 }
 
-/** Digests name no account. The operator's have no default schema and match this. */
-const HOUSEKEEPING =
-  /^(?:SET|SHOW|FLUSH|DO|KILL|CLONE|INSTALL|COMMIT|ROLLBACK|START|STOP|RESET|CHANGE|PURGE|SELECT \?$)|@@|`(?:performance_schema|information_schema|mysql|radondb)`/i;
-
+const OWN_DIGEST = new RegExp(HOUSEKEEPING, 'i');
 const COMMENTS = /\/\*!\d*|\/\*.*?\*\/|(?:-- |#)[^\n]*/gs;
 const DDL = /^\s*(?:ALTER|CREATE|DROP|RENAME|TRUNCATE|OPTIMIZE)\b/i;
 
@@ -126,7 +124,7 @@ function digestsOf(before: Sample, now: Sample, seconds: number): readonly Diges
   const keyOf = ({ schema, digest }: Digest): string => `${digest} ${schema}`;
   const earlier = new Map(before.digests.map((it) => [keyOf(it), it]));
   return now.digests
-    .filter(({ schema, statement }) => schema !== null || !HOUSEKEEPING.test(statement))
+    .filter(({ schema, statement }) => schema !== null || !OWN_DIGEST.test(statement))
     .map((it) => {
       const { calls = 0, totalMs = 0 } = earlier.get(keyOf(it)) ?? {};
       return {

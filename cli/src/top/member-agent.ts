@@ -15,6 +15,14 @@ export const AGENT_CALL: MemberCallOptions = {
   signal: new AbortController().signal,
 };
 
+export function requireMember({ metadata, status }: MysqlCluster, member: string): void {
+  const names = (status?.members ?? []).map((it) => it.name);
+  if (!names.includes(member))
+    throw new NotFoundError(
+      `${metadata.name} has no member ${member}: its members are ${names.join(', ') || 'none yet'}`,
+    );
+}
+
 /** Calls the agent of a member that the user has named, and explains a wrong name or an old agent. */
 export async function withMemberAgent<T>(
   access: KubeAccess,
@@ -23,11 +31,7 @@ export async function withMemberAgent<T>(
   work: (members: MemberClient, target: MemberTarget) => Promise<T>,
 ): Promise<T> {
   const { name } = cluster.metadata;
-  const names = (cluster.status?.members ?? []).map((it) => it.name);
-  if (!names.includes(member))
-    throw new NotFoundError(
-      `${name} has no member ${member}: its members are ${names.join(', ') || 'none yet'}`,
-    );
+  requireMember(cluster, member);
   const target = await agentOf(access, cluster, member);
   if (target === null) throw new NotDoneError(`The pod ${member} is not running`);
   return await withAgent(access, target, (members, way) =>

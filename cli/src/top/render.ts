@@ -1,3 +1,4 @@
+import { formatMs } from '@radondb/api/history';
 import { escapeControls } from '@radondb/api/logs';
 import { renderTable } from '../output/table.ts';
 import type { Terminal } from '../terminal.ts';
@@ -86,22 +87,16 @@ function sessionRow(session: Session): readonly string[] {
 function digestRow(digest: DigestActivity): readonly string[] {
   const { msPerSecond, callsPerSecond, totalMs, calls, schema, statement } = digest;
   return [
-    duration(msPerSecond),
+    formatMs(msPerSecond),
     String(callsPerSecond),
-    duration(totalMs),
+    formatMs(totalMs),
     String(calls),
-    duration(totalMs / Math.max(1, calls)),
+    formatMs(totalMs / Math.max(1, calls)),
     schema ?? '-',
     statement,
   ];
 }
 
-function duration(ms: number): string {
-  if (ms === 0) return '0';
-  if (ms < 1_000) return `${ms.toFixed(ms < 10 ? 1 : 0)}ms`;
-  return ms < 600_000 ? `${(ms / 1_000).toFixed(1)}s` : `${Math.round(ms / 60_000)}m`;
-}
-
-function oneLine(text: string): string {
+export function oneLine(text: string): string {
   return escapeControls(text.replaceAll(/\s+/g, ' '));
 }

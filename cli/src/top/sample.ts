@@ -1,6 +1,6 @@
 /** One reading of a server's Performance Schema. */
 import type { ActivityRows } from '@radondb/api/agent-protocol';
-import { type Query, readActivity } from '@radondb/mysql/activity';
+import { isConflict, type Query, readActivity } from '@radondb/mysql/activity';
 
 export interface Session {
   readonly id: number;
@@ -52,25 +52,6 @@ export interface Sample {
   readonly locks: readonly Lock[];
   readonly digests: readonly Digest[];
 }
-
-const BLOCK_WRITES = ['SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'];
-const WRITES = ['SHARED_WRITE', 'SHARED_WRITE_LOW_PRIO'];
-const UPGRADABLE = ['SHARED_UPGRADABLE', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'];
-/**
- * MySQL's metadata lock matrix: for each requested type, the held types that block it. EXCLUSIVE is
- * left out, because it conflicts with all.
- */
-const CONFLICTS: Readonly<Record<string, readonly string[]>> = {
-  INTENTION_EXCLUSIVE: ['SHARED'],
-  SHARED: ['INTENTION_EXCLUSIVE'],
-  SHARED_READ: ['SHARED_NO_READ_WRITE'],
-  SHARED_WRITE: BLOCK_WRITES,
-  SHARED_WRITE_LOW_PRIO: BLOCK_WRITES,
-  SHARED_UPGRADABLE: UPGRADABLE,
-  SHARED_READ_ONLY: [...WRITES, 'SHARED_NO_READ_WRITE'],
-  SHARED_NO_WRITE: [...WRITES, ...UPGRADABLE],
-  SHARED_NO_READ_WRITE: [...WRITES, ...UPGRADABLE, 'SHARED_READ', 'SHARED_READ_ONLY'],
-};
 
 export async function takeSample(query: Query): Promise<Sample> {
   return sampleOf(await readActivity(query));
@@ -150,10 +131,4 @@ function lockPairOf(row: readonly string[]): LockPair {
   const object = [schema, name].filter(Boolean).join('.') || type.toLowerCase();
   const lock: Lock = { kind: 'metadata', object, waiterThread, holderThread };
   return { lock, wanted, held, isGranted: status === 'GRANTED' };
-}
-
-function isConflict(wanted: string, held: string): boolean {
-  return (
-    wanted === 'EXCLUSIVE' || held === 'EXCLUSIVE' || CONFLICTS[wanted]?.includes(held) === true
-  );
 }

@@ -33,6 +33,9 @@ export async function watchActivity(
     for (let before = await next(), goesOn = true; goesOn; ) {
       await sleep(options.interval);
       const now = await next();
+      // While all replicas lag, the read endpoint can lead to the primary.
+      if (replica && member === undefined && ![...now.sessions.values()].some((it) => it.isApplier))
+        throw new NotDoneError(`The read endpoint of ${name} does not lead to a replica`);
       const server = `${replica ? 'replica' : 'primary'} ${now.server.replace(/\..*\.svc$/, '')}`;
       const title = `${name} ${member === undefined ? server : `member ${member}`}`;
       // After a switchover the proxy moves the session to a server with other counters.
@@ -45,10 +48,11 @@ export async function watchActivity(
     try {
       return await withEndpoint(context, options, { name, endpoint }, (it) => asClient(it, repeat));
     } catch (error) {
-      if (!CONNECTION_LIMIT.test(messageOf(error))) throw error;
-      context.terminal.err(
-        `warning: ${name} is at its connection limit; asking the agent instead\n`,
-      );
+      if (CONNECTION_LIMIT.test(messageOf(error)))
+        context.terminal.err(
+          `warning: ${name} is at its connection limit; asking the agent instead\n`,
+        );
+      else if (!replica) throw error;
     }
   }
   await withAccess(context, options, async (access) => {
@@ -61,8 +65,11 @@ export async function watchActivity(
 }
 
 function defaultMember({ metadata, status }: MysqlCluster, isReplica: boolean): string {
-  const replica = status?.members?.find(({ state }) => state === 'following')?.name;
-  const member = isReplica ? replica : status?.primary;
+  // The replica that lags most is the one in which a user looks for a blocker.
+  const [replica] = (status?.members ?? [])
+    .filter(({ name, state }) => name !== status?.primary && state === 'following')
+    .toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0));
+  const member = isReplica ? replica?.name : status?.primary;
   if (member !== undefined) return member;
   throw new NotDoneError(
     `${metadata.name} has no ${isReplica ? 'replica' : 'primary'}: name a member`,

@@ -7,6 +7,10 @@ import type { SiteContext } from '../site/state.ts';
 
 export function viewOf(context: SiteContext, isStopping: () => boolean): MemberView {
   const { cluster, server, health, clock, replicaState, observed } = context;
+  let crashedAtMs: number | null = null;
+  server.onExit(({ code }) => {
+    if (code !== 0) crashedAtMs = clock.unixMs();
+  });
   return {
     role: () => {
       const serving = servingEpoch(context);
@@ -22,6 +26,7 @@ export function viewOf(context: SiteContext, isStopping: () => boolean): MemberV
     },
     observation: () => observed.observation,
     mysqldPid: () => server.pid,
+    crashedAtMs: () => crashedAtMs,
     peerSite: () => context.otherSite.latest(),
     watermark: () => readWatermark(context),
   };

@@ -122,6 +122,7 @@ export function modelOf(options: {
     ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites, extraNames: spec.tls?.extraNames }),
     ...(spec.monitoring?.exporter?.enabled === true && { exporter: spec.monitoring.exporter }),
+    ...(spec.monitoring?.history === false && { noHistory: true }),
     ...(scratch !== null && scratch.drill === undefined && { restoresTablesOf: scratch.origin }),
     pod: spec.pod,
     restart: metadata.annotations?.[RESTART_ANNOTATION] ?? '',

@@ -90,6 +90,7 @@ export interface ClusterModel {
   readonly warmReplicas: boolean;
   readonly waitForDDL: boolean;
   readonly memoryGuard: boolean;
+  readonly noHistory?: boolean;
   /** The voters' PodDisruptionBudget allows no disruption for now. */
   readonly forbidsEvictions?: boolean;
   readonly readFallback: 'primary' | 'replica' | 'none';

@@ -1,0 +1,156 @@
+/** Reads how much MySQL's counters have grown since the last reading, for the load history. */
+import {
+  OTHER_STATEMENTS,
+  type Period,
+  type Statement,
+  type StatementUse,
+  UNUSED,
+} from '@radondb/api/history';
+import type { Query } from './live.ts';
+import { HOUSEKEEPING } from './own-statements.ts';
+import { HAS_DIGEST, SELECT, statementFrom } from './sessions.ts';
+
+const TOP = 30;
+/** The most rows of one reading. Each keeps about 200 bytes in memory. */
+const MAX_ROWS = 20_000;
+/** Then all digests are read again, and those that no longer exist are forgotten. */
+const FULL_READ_MS = 3_600_000;
+
+const STATUS = `${SELECT} VARIABLE_NAME, VARIABLE_VALUE FROM performance_schema.global_status
+    WHERE VARIABLE_NAME IN ('Connections', 'Connection_errors_max_connections')
+  UNION ALL SELECT NAME, COUNT FROM information_schema.INNODB_METRICS WHERE NAME = 'lock_deadlocks'
+  UNION ALL SELECT 'version', VERSION()`;
+
+const DIGESTS = 'performance_schema.events_statements_summary_by_digest s';
+const DIGEST_KEY = `CONCAT(LEFT(DIGEST, 12), HEX(CRC32(COALESCE(SCHEMA_NAME, ''))))`;
+/** FIRST_SEEN tells a row from the one that it replaced when the table was truncated. */
+const digestsQuery = (seconds: number | null): string =>
+  `${SELECT} CONCAT(COALESCE(${DIGEST_KEY}, ''), ' ', UNIX_TIMESTAMP(FIRST_SEEN)) AS id, ${DIGEST_KEY} AS k,
+    COUNT_STAR, SUM_TIMER_WAIT DIV 1000000, SUM_ROWS_EXAMINED,
+    ${seconds === null ? 'FALSE' : `FIRST_SEEN > NOW(6) - INTERVAL ${seconds} SECOND`} AS is_new
+  FROM ${DIGESTS}
+  WHERE (DIGEST IS NULL OR ${HAS_DIGEST} AND (SCHEMA_NAME IS NOT NULL OR NOT REGEXP_LIKE(DIGEST_TEXT, '${HOUSEKEEPING}', 'i')))`;
+
+const PREPARED = `performance_schema.prepared_statements_instances p
+  JOIN performance_schema.threads t ON t.THREAD_ID = p.OWNER_THREAD_ID`;
+const PREPARED_KEY = `CONCAT('P', HEX(CRC32(CONCAT_WS(' ', t.PROCESSLIST_DB, p.SQL_TEXT))))`;
+const PREPARED_COUNTS = `${SELECT} STRAIGHT_JOIN CONCAT(p.OWNER_THREAD_ID, ' ', p.STATEMENT_ID) AS id, ${PREPARED_KEY} AS k,
+    COUNT_EXECUTE, SUM_TIMER_EXECUTE DIV 1000000, SUM_ROWS_EXAMINED, TRUE
+  FROM ${PREPARED} WHERE COUNT_EXECUTE > 0 LIMIT ${MAX_ROWS}`;
+
+type Counts = readonly [calls: number, microseconds: number, rows: number];
+type Growth = Omit<StatementUse, 'statement'>;
+
+export type CounterGrowth = Pick<
+  Period,
+  | 'queries'
+  | 'logins'
+  | 'refusedLogins'
+  | 'deadlocks'
+  | 'deadlockTables'
+  | 'undigestedCalls'
+  | 'statements'
+>;
+
+/** Use one for each run of mysqld. */
+export class CounterReader {
+  #status = new Map<string, number>();
+  #digests = new Map<string, Counts>();
+  #prepared = new Map<string, Counts>();
+  #readAtMs: number | null = null;
+  #fullyReadAtMs = Number.NEGATIVE_INFINITY;
+
+  /** The first reading only notes the counters, and returns null. */
+  async read(query: Query, monotonicMs: number): Promise<CounterGrowth | null> {
+    const sinceMs = this.#readAtMs;
+    const seconds = sinceMs === null ? null : Math.ceil((monotonicMs - sinceMs) / 1_000) + 2;
+    const isFull = monotonicMs - this.#fullyReadAtMs > FULL_READ_MS;
+    const isChanged = isFull ? '' : `AND LAST_SEEN > NOW(6) - INTERVAL ${seconds} SECOND`;
+    const status = new Map((await query(STATUS)).map(([name = '', value = '']) => [name, value]));
+    const digests = await query(`${digestsQuery(seconds)} ${isChanged} LIMIT ${MAX_ROWS}`);
+    // Later versions count prepared statements in the digests.
+    const prepared = status.get('version')?.startsWith('8.') ? await query(PREPARED_COUNTS) : [];
+
+    const growth = new Map<string, Growth>();
+    this.#digests = addGrowth(growth, digests, this.#digests, isFull);
+    this.#prepared = addGrowth(growth, prepared, this.#prepared, true);
+    const before = this.#status;
+    this.#status = new Map([...status].map(([name, value]) => [name, Number(value)]));
+    this.#readAtMs = monotonicMs;
+    if (isFull) this.#fullyReadAtMs = monotonicMs;
+    if (sinceMs === null) return null;
+
+    const grown = (name: string): number =>
+      Math.max(0, (this.#status.get(name) ?? 0) - (before.get(name) ?? 0));
+    const deadlocks = grown('lock_deadlocks');
+    return {
+      queries: [...growth.values()].reduce((sum, { calls }) => sum + calls, 0),
+      logins: grown('Connections'),
+      refusedLogins: grown('Connection_errors_max_connections'),
+      deadlocks,
+      deadlockTables: deadlocks > 0 ? await lastDeadlockTables(query) : [],
+      undigestedCalls: growth.get('')?.calls ?? 0,
+      statements: await withTexts(query, growth),
+    };
+  }
+}
+
+/** Returns the counts to compare the next reading with. */
+function addGrowth(
+  growth: Map<string, Growth>,
+  rows: readonly string[][],
+  before: Map<string, Counts>,
+  isComplete: boolean,
+): Map<string, Counts> {
+  const next = isComplete ? new Map<string, Counts>() : before;
+  for (const [id = '', key = '', calls, microseconds, examined, isNew] of rows) {
+    const now: Counts = [Number(calls), Number(microseconds), Number(examined)];
+    // An old row that was beyond MAX_ROWS last time has grown by an unknown amount.
+    const old = before.get(id) ?? (isNew === '1' ? ([0, 0, 0] as const) : now);
+    next.set(id, now);
+    if (now[0] <= old[0]) continue;
+    const sum = growth.get(key) ?? UNUSED;
+    growth.set(key, {
+      ...UNUSED,
+      calls: sum.calls + now[0] - old[0],
+      // The timer wraps around after 213 days of statement time.
+      totalMs: sum.totalMs + Math.max(0, now[1] - old[1]) / 1_000,
+      rows: sum.rows + Math.max(0, now[2] - old[2]),
+    });
+  }
+  return next;
+}
+
+/** Only the texts of the top statements are read. */
+async function withTexts(
+  query: Query,
+  growth: ReadonlyMap<string, Growth>,
+): Promise<readonly StatementUse[]> {
+  const all = [...growth].filter(([key]) => key !== '');
+  all.sort(([, a], [, b]) => b.totalMs - a.totalMs);
+  const top = all.slice(0, TOP).map(([key]) => `'${key}'`);
+  const [prepared, digests] = [true, false].map((is) => top.filter((it) => (it[1] === 'P') === is));
+  const texts = new Map<string, Statement>();
+  if (digests?.length)
+    for (const [key = '', schema, text] of await query(
+      `${SELECT} ${DIGEST_KEY} AS k, SCHEMA_NAME, LEFT(DIGEST_TEXT, 1024) FROM ${DIGESTS} WHERE ${DIGEST_KEY} IN (${digests.join()})`,
+    ))
+      texts.set(key, statementFrom(schema, text));
+  if (prepared?.length)
+    for (const [key = '', schema, text] of await query(
+      `${SELECT} STRAIGHT_JOIN ${PREPARED_KEY} AS k, MIN(t.PROCESSLIST_DB), MIN(LEFT(p.SQL_TEXT, 1024)) FROM ${PREPARED}
+        WHERE ${PREPARED_KEY} IN (${prepared.join()}) GROUP BY k`,
+    ))
+      texts.set(key, statementFrom(schema, '', text));
+  return all.map(([key, use]) => ({ ...use, statement: texts.get(key) ?? OTHER_STATEMENTS }));
+}
+
+/** The rest of InnoDB's report has literal values. */
+async function lastDeadlockTables(query: Query): Promise<readonly string[]> {
+  const [[, , status = ''] = []] = await query('SHOW ENGINE INNODB STATUS');
+  const [, report = ''] = /^LATEST DETECTED DEADLOCK$(.*?)^TRANSACTIONS$/ms.exec(status) ?? [];
+  const locks = report.matchAll(
+    /^RECORD LOCKS space id .* of table (`.{1,400}?`) (?:trx id|\/\*)/gm,
+  );
+  return [...new Set([...locks].map(([, table = '']) => table.replaceAll('`', '')))].slice(0, 5);
+}
