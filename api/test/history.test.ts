@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import {
   EMPTY_PERIOD,
   eventsOf,
-  loadMsOf,
+  loadOf,
   loadReportOf,
   statementOf,
   summaryOf,
@@ -24,6 +24,7 @@ const minutes = (from, until, more) =>
     ...EMPTY_PERIOD,
     atMs: at(from + index),
     ms: 60_000,
+    countedMs: 60_000,
     isPrimary: true,
     waits: { running: 60_000 },
     ...more,
@@ -74,7 +75,19 @@ test('new, slower and more frequent statements stand out, although less was reco
   assert.equal(report([{ member: 'a', entries: entries.slice(2) }]).statements[0].change, null);
 });
 
+test('a minute whose counters were not read has no rate, and lowers none', () => {
+  const counted = { queries: 6_000, statements: [use('a', 6_000, 30_000, { activeMs: 30_000 })] };
+  const sampled = { countedMs: 0, statements: [use('a', 0, 0, { activeMs: 30_000 })] };
+  const entries = [...minutes(0, 1, counted), ...minutes(1, 2, sampled)];
+  const { total, steps, statements } = report([{ member: 'a', entries }]);
+  assert.deepEqual(
+    [total.queriesPerSecond, steps[1].queriesPerSecond, statements[0].load],
+    [100, null, 0.5],
+  );
+});
+
 test('a long call counts while it runs, not when it ends', () => {
+  const loadMsOf = (it) => 65_536 * loadOf(it, { ms: 65_536, countedMs: 65_536 });
   assert.equal(loadMsOf(use('long', 1, 3_600_000, { activeMs: 20_000 })), 20_000);
   assert.equal(loadMsOf(use('rare', 3, 5, { activeMs: 2_000 })), 5);
   assert.equal(loadMsOf(use('partly counted', 3, 5, { activeMs: 50_000 })), 50_000);

@@ -3255,6 +3255,9 @@ spec:
                                   anyOf:
                                     - type: integer
                                     - type: string
+                    history:
+                      type: boolean
+                      description: "Each member records seven days of load, statements and lock holders on its volume, for `radondb top --since`. A change needs no restart. Default: true."
                 logs:
                   type: object
                   description: The logs of mysqld that each member writes to standard output as JSON lines. Changes need no restart.

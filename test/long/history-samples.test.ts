@@ -1,7 +1,6 @@
 /** What the load history and `top` read from real servers of both series. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { loadMsOf } from '@radondb/api/history';
 import { Sessions } from '@radondb/mysql/client';
 import { Sampler } from '../../agent/src/history/sampler.ts';
 import { activityOf } from '../../cli/src/top/activity.ts';
@@ -86,7 +85,7 @@ for (const series of ['8.4', '9.7'] as const) {
           const use = useOf(period, pattern);
           assert.deepEqual([use.calls, use.rows], [calls, calls * 1_000]);
           assert.equal(use.statement.schema, 'shop');
-          assert.ok(loadMsOf(use) > 0);
+          assert.ok(use.totalMs > 0);
         }
         assert.equal(useOf(period, /^SELECT `?v`? FROM/).calls, calls);
         assert.equal(useOf(period, /performance_schema|information_schema/), undefined);

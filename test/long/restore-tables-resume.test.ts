@@ -1,10 +1,12 @@
 /** A table restore continues from its record, wherever its sessions are lost. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
 import { begin, runRestore, storedRecord } from '../../transfer/src/tables/index.ts';
+import { Turn } from '../../transfer/src/tables/turn.ts';
 import { wantedByDatabase, wantedOf } from '../../transfer/src/tables/wanted.ts';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
 import { openTransfer } from '../support/table-transfer.ts';
 
 const found = await findRealMysqld();
@@ -225,6 +227,22 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
     await run((sql) => /^CREATE .*VIEW `b`/.test(sql));
     assert.deepEqual(await run(), { keepsScratch: false });
     assert.deepEqual(await servers.live('TABLE shop.b'), [['1']]);
+  });
+
+  it('gives up its turn on a server that has gone silent, once another one is the primary', async () => {
+    await record({ schema: 'shop', tables: ['t'] });
+    let primary = servers.target;
+    const open = () => connectToPrimary(servers.definer(primary));
+    await using turn = await Turn.take({ open, openDefiner: open }, {});
+    // The beat waits for this lock as it would for a lost node, which closes no connection.
+    const locker = await open();
+    await using _lock = { [Symbol.asyncDispose]: () => locker.end() };
+    await locker.run('LOCK TABLES radondb.table_restore WRITE');
+    turn.beat(String, () => {});
+    await sleep(5_000);
+    turn.requireHeld();
+    primary = servers.source;
+    await eventually('the loss', () => Promise.try(() => turn.requireHeld()).then(() => false, () => true));
   });
 
   it('does not repeat the first of several databases', async () => {

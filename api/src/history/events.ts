@@ -46,9 +46,11 @@ export function eventsOf(
 
 /** The last samples of a member before a time. Their sum is what was running. */
 export function lastMoments({ entries }: MemberHistory, atMs: number): readonly Period[] {
-  return entries
-    .filter(isPeriod)
-    .filter((it) => it.atMs < atMs && endOf(it) > atMs - LAST_MOMENTS_MS);
+  const sinceMs = atMs - LAST_MOMENTS_MS;
+  const last = entries.filter(isPeriod).filter((it) => it.atMs < atMs && endOf(it) > sinceMs);
+  // The rest of an earlier minute would dilute them.
+  const samples = last.filter((it) => it.atMs >= sinceMs);
+  return samples.length > 0 ? samples : last;
 }
 
 /** The statements that the samples saw, those of the latest sample first. */

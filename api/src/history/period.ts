@@ -56,7 +56,8 @@ export interface Blocker {
   readonly waitedMs: number;
 }
 
-const SUMS = ['queries', 'logins', 'refusedLogins', 'deadlocks', 'undigestedCalls'] as const;
+/** `countedMs` is the time that MySQL's counters cover. They are read only when a minute ends. */
+const SUMS = ['countedMs', 'queries', 'logins', 'refusedLogins', 'deadlocks', 'undigestedCalls'] as const;
 const MAXIMA = ['maxConnections', 'memoryBytes', 'lagMs'] as const;
 type Figures = Readonly<Record<(typeof SUMS)[number] | (typeof MAXIMA)[number], number>>;
 
@@ -87,6 +88,7 @@ export const EMPTY_PERIOD: Period = {
   ms: 0,
   isPrimary: false,
   waits: {},
+  countedMs: 0,
   queries: 0,
   logins: 0,
   refusedLogins: 0,
@@ -198,10 +200,14 @@ const LONG_CALL_MS = 5_000;
 const SAMPLING_ERROR_MS = 6_000;
 
 /**
- * The time that a statement has run. MySQL's counters are exact for short calls, but they add a call
+ * The average number of sessions that ran a statement. MySQL's counters are exact for short calls, but they add a call
  * only when it ends, and miss some statements. The samples are used in those cases.
  */
-export function loadMsOf({ activeMs, calls, totalMs }: StatementUse): number {
-  const isCounted = calls > 0 && activeMs <= 2 * totalMs + SAMPLING_ERROR_MS;
-  return isCounted && totalMs / calls < LONG_CALL_MS ? totalMs : activeMs;
+export function loadOf(
+  { activeMs, calls, totalMs }: StatementUse,
+  { ms, countedMs }: Pick<Period, 'ms' | 'countedMs'>,
+): number {
+  const counted = totalMs / (countedMs || ms);
+  const isCounted = calls > 0 && activeMs <= 2 * counted * ms + SAMPLING_ERROR_MS;
+  return isCounted && totalMs / calls < LONG_CALL_MS ? counted : activeMs / ms;
 }

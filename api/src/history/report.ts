@@ -7,7 +7,7 @@ import {
   type HistoryEntry,
   isPeriod,
   LONGEST_SAMPLE_MS,
-  loadMsOf,
+  loadOf,
   MINUTE_MS,
   OTHER_STATEMENTS,
   type Period,
@@ -43,7 +43,8 @@ export interface Step {
   /** The average number of active sessions, in total and by what they waited for. */
   readonly load: number;
   readonly waits: Readonly<Record<WaitKind, number>>;
-  readonly queriesPerSecond: number;
+  /** Null for the current minute, and for one that a crash has ended. */
+  readonly queriesPerSecond: number | null;
   readonly maxConnections: number;
   readonly logins: number;
   readonly refusedLogins: number;
@@ -72,7 +73,7 @@ export interface StatementReport extends StatementFigures {
   /** Null if it was not among the top statements of the period before. */
   readonly before: StatementFigures | null;
   /** Null also if the period before was not recorded. */
-  readonly change: 'new' | 'slower' | 'more calls' | null;
+  readonly change: 'new' | 'slower' | 'more calls' | 'more load' | null;
 }
 
 export interface BlockerReport extends Pick<Blocker, 'user' | 'host' | 'lock' | 'maxWaiters'> {
@@ -109,8 +110,10 @@ export interface LoadReport {
 }
 
 const STEP_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720];
-/** By this factor, a statement must have become slower or more frequent to be marked. */
+/** By this factor, a statement's time, calls or load must have grown to be marked. */
 const NOTABLE = 2;
+/** Below this load, a statement's time varies too much to be marked. */
+const NOTABLE_LOAD = 0.005;
 
 /** History is stored by the minute, so a period is widened to whole minutes. */
 export function wholeMinutes({ sinceMs, untilMs }: TimeRange, nowMs: number): TimeRange {
@@ -217,7 +220,7 @@ function stepOf(atMs: number, sum: Period, lags: readonly Period[]): Step {
     recordedSeconds: Math.ceil(sum.ms / 1_000),
     load: perMs(waits.reduce((all, [, ms]) => all + ms, 0)),
     waits: Object.fromEntries(waits.map(([kind, ms]) => [kind, perMs(ms)])) as Step['waits'],
-    queriesPerSecond: perMs(sum.queries * 1_000),
+    queriesPerSecond: sum.countedMs === 0 ? null : round((1_000 * sum.queries) / sum.countedMs),
     maxConnections,
     logins,
     refusedLogins,
@@ -232,8 +235,8 @@ function isNamed({ statement }: StatementUse): boolean {
   return statement.key !== OTHER_STATEMENTS.key;
 }
 
-function ranked({ statements }: Period): readonly StatementUse[] {
-  return statements.toSorted((a, b) => loadMsOf(b) - loadMsOf(a) || b.totalMs - a.totalMs);
+function ranked(sum: Period): readonly StatementUse[] {
+  return sum.statements.toSorted((a, b) => loadOf(b, sum) - loadOf(a, sum) || b.totalMs - a.totalMs);
 }
 
 function gapsOf(periods: readonly Period[], { sinceMs, untilMs }: TimeRange): LoadReport['gaps'] {
@@ -256,50 +259,55 @@ function statementsOf(
   const top = ranked(total).slice(0, limit);
   const earlier = new Map(before.statements.map((it) => [it.statement.key, it]));
   const times = new Map<string, { firstMs: number; peakMs: number; peak: number }>();
-  for (const [atMs, minute] of grouped(periods, MINUTE_MS))
-    for (const use of (minute.length > 1 ? sumOf(minute) : minute[0])?.statements ?? []) {
-      const [known, peak] = [times.get(use.statement.key), loadMsOf(use)];
+  for (const [atMs, minute] of grouped(periods, MINUTE_MS)) {
+    const sum = (minute.length === 1 && minute[0]) || sumOf(minute);
+    for (const use of sum.statements) {
+      const [known, peak] = [times.get(use.statement.key), loadOf(use, sum) * sum.ms];
       if (known === undefined || peak > known.peak)
         times.set(use.statement.key, { firstMs: known?.firstMs ?? atMs, peakMs: atMs, peak });
     }
+  }
   return top.map((use) => {
     const { key, schema, text } = use.statement;
     const old = earlier.get(key);
     return {
       schema: schema || null,
       statement: text,
-      ...figuresOf(use, total.ms),
+      ...figuresOf(use, total),
       longestMs: use.longestMs,
       firstAt: timeOf(times.get(key)?.firstMs ?? total.atMs),
       peakAt: timeOf(times.get(key)?.peakMs ?? total.atMs),
-      before: old === undefined ? null : figuresOf(old, before.ms),
-      change: before.ms > 0 && isNamed(use) ? changeOf(use, old, total.ms / before.ms) : null,
+      before: old === undefined ? null : figuresOf(old, before),
+      change: before.ms > 0 && isNamed(use) ? changeOf(use, total, old, before) : null,
     };
   });
 }
 
-function figuresOf(use: StatementUse, ms: number): StatementFigures {
+function figuresOf(use: StatementUse, sum: Period): StatementFigures {
   const { calls, totalMs, rows } = use;
   return {
-    load: round(loadMsOf(use) / ms),
+    load: round(loadOf(use, sum)),
     calls,
     averageMs: calls === 0 ? null : round(totalMs / calls),
     rowsExaminedPerCall: calls === 0 ? null : Math.round(rows / calls),
   };
 }
 
-/** @param scale how much more time was recorded than in the period before */
 function changeOf(
   use: StatementUse,
+  sum: Period,
   old: StatementUse | undefined,
-  scale: number,
+  oldSum: Period,
 ): StatementReport['change'] {
   if (old === undefined) return 'new';
-  const workOf = (it: StatementUse): number => Math.max(loadMsOf(it), it.totalMs);
-  if (use.calls === 0 || old.calls === 0)
-    return workOf(use) > NOTABLE * scale * workOf(old) ? 'slower' : null;
-  if (workOf(use) / use.calls > (NOTABLE * workOf(old)) / old.calls) return 'slower';
-  return use.calls > NOTABLE * scale * old.calls ? 'more calls' : null;
+  const load = loadOf(use, sum);
+  if (load < NOTABLE_LOAD) return null;
+  const moreLoad = load / loadOf(old, oldSum);
+  if (use.calls === 0 || old.calls === 0) return moreLoad > NOTABLE ? 'more load' : null;
+  const moreCalls = use.calls / sum.countedMs / (old.calls / oldSum.countedMs);
+  // With a fixed number of clients, a slower statement gets fewer calls and keeps its load.
+  if (moreLoad / moreCalls > NOTABLE) return 'slower';
+  return moreCalls > NOTABLE ? 'more calls' : null;
 }
 
 /** Each member has its own session IDs. */

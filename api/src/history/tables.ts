@@ -2,7 +2,7 @@
 import { formatBytes } from '../quantity.ts';
 import type { HistoryEvent } from './events.ts';
 import type { WaitKind } from './period.ts';
-import type { BlockerReport, LoadReport, StatementReport } from './report.ts';
+import type { BlockerReport, LoadReport, StatementReport, Step } from './report.ts';
 
 export interface HistoryReport extends LoadReport {
   readonly events: readonly HistoryEvent[];
@@ -36,6 +36,10 @@ export function formatLoad(load: number): string {
   return load.toFixed(load < 10 ? 2 : 0);
 }
 
+export function formatQueries({ queriesPerSecond }: Step): string {
+  return queriesPerSecond === null ? '-' : String(Math.round(queriesPerSecond));
+}
+
 /** A time in UTC, with its date if the report covers more than one day. */
 export function shortTime({ since, until }: LoadReport, time: string, seconds = false): string {
   const isOneDay = since.slice(0, 10) === until.slice(0, 10);
@@ -45,11 +49,11 @@ export function shortTime({ since, until }: LoadReport, time: string, seconds = 
 export function summaryOf(report: HistoryReport): readonly string[] {
   const { total, before, connectionPeak: peak, deadlockTables, undigestedCalls } = report;
   if (total.recordedSeconds === 0) return ['No load was recorded in this period.'];
-  const earlier = (text: (step: typeof total) => string | number): string =>
+  const earlier = (text: (step: Step) => string | number): string =>
     before === null ? '' : ` (before: ${text(before)})`;
   const accounts = peak?.accounts.map(({ user, connections }) => `${connections} of ${user}`) ?? [];
   return [
-    `Load: ${formatLoad(total.load)} active sessions on average${earlier((it) => formatLoad(it.load))}, ${Math.round(total.queriesPerSecond)} queries/s${earlier((it) => Math.round(it.queriesPerSecond))}, up to ${formatBytes(total.memoryBytes)} of memory`,
+    `Load: ${formatLoad(total.load)} active sessions on average${earlier((it) => formatLoad(it.load))}, ${formatQueries(total)} queries/s${earlier(formatQueries)}, up to ${formatBytes(total.memoryBytes)} of memory`,
     peak !== null &&
       accounts.length > 0 &&
       `Connections: up to ${peak.connections}${earlier((it) => it.maxConnections)}, at ${shortTime(report, peak.at)}, with ${accounts.join(', ')}`,

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { request } from 'node:http';
 import test from 'node:test';
+import { promisify } from 'node:util';
 import type { ClusterView } from '../../src/cluster/cluster-view.ts';
 import { renderClusters } from '../../src/page/render.ts';
 import { serveStatusPage } from '../../src/page/server.ts';
+import { LOCAL_SOURCE } from '../../src/page/source.ts';
 import { segmentsOf } from '../../src/page/timeline.ts';
 
 const RECORD = {
@@ -138,4 +141,20 @@ test('the steps of a failover are shown in words', () => {
   const page = renderClusters([VIEW]);
   assert.match(page, /new primary applied its relay log <b>50 ms/);
   assert.doesNotMatch(page, /drained/);
+});
+
+test('the history is refused to another user of the machine, and for a wrong period', async (t) => {
+  const history = async () => assert.fail('no history may be read');
+  const page = await serveStatusPage(0, () => [VIEW], { ...LOCAL_SOURCE, history });
+  t.after(() => page.close());
+  const url = (query: string) => `${page.url}history?cluster=default/demo&${query}`;
+  for (const query of ['', 'since=x&until=y', 'since=1&until=2'])
+    assert.equal((await fetch(url(query))).status, 400, query);
+  assert.match(await (await fetch(`${page.url}uplot.js`)).text(), /uPlot/);
+  // Only root can start a process as another user.
+  if (process.getuid() !== 0) return;
+  const { port } = new URL(page.url);
+  const ask = `exec 3<>/dev/tcp/127.0.0.1/${port}; printf 'GET /history HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3; cat <&3`;
+  const { stdout } = await promisify(execFile)('bash', ['-c', ask], { uid: 65_534, cwd: '/' });
+  assert.match(stdout, /^HTTP\/1.1 403.*Only the user who started/s);
 });

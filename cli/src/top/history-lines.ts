@@ -3,6 +3,7 @@ import { formatBytes } from '@radondb/api';
 import {
   formatLoad,
   formatMs,
+  formatQueries,
   type HistoryReport,
   type ReportTable,
   reportTables,
@@ -52,7 +53,7 @@ function stepRow(step: Step, report: HistoryReport): readonly string[] {
     formatLoad(step.load),
     '█'.repeat(Math.round((BAR_WIDTH * step.load) / highest)),
     step.load === 0 ? '-' : WAIT_NAMES[mostly],
-    String(Math.round(step.queriesPerSecond)),
+    formatQueries(step),
     String(step.maxConnections),
     String(step.logins),
     formatBytes(step.memoryBytes),

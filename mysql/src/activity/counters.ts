@@ -22,6 +22,8 @@ const STATUS = `${SELECT} VARIABLE_NAME, VARIABLE_VALUE FROM performance_schema.
   UNION ALL SELECT 'version', VERSION()`;
 
 const DIGESTS = 'performance_schema.events_statements_summary_by_digest s';
+/** The proxy sends this for each session, with the client's account. */
+const PROXY_SETUP = 'SET @%`session_track_schema`%';
 const DIGEST_KEY = `CONCAT(LEFT(DIGEST, 12), HEX(CRC32(COALESCE(SCHEMA_NAME, ''))))`;
 /** FIRST_SEEN tells a row from the one that it replaced when the table was truncated. */
 const digestsQuery = (seconds: number | null): string =>
@@ -29,7 +31,8 @@ const digestsQuery = (seconds: number | null): string =>
     COUNT_STAR, SUM_TIMER_WAIT DIV 1000000, SUM_ROWS_EXAMINED,
     ${seconds === null ? 'FALSE' : `FIRST_SEEN > NOW(6) - INTERVAL ${seconds} SECOND`} AS is_new
   FROM ${DIGESTS}
-  WHERE (DIGEST IS NULL OR ${HAS_DIGEST} AND (SCHEMA_NAME IS NOT NULL OR NOT REGEXP_LIKE(DIGEST_TEXT, '${HOUSEKEEPING}', 'i')))`;
+  WHERE (DIGEST IS NULL OR ${HAS_DIGEST} AND (SCHEMA_NAME IS NOT NULL OR NOT REGEXP_LIKE(DIGEST_TEXT, '${HOUSEKEEPING}', 'i'))
+    AND DIGEST_TEXT NOT LIKE '${PROXY_SETUP}')`;
 
 const PREPARED = `performance_schema.prepared_statements_instances p
   JOIN performance_schema.threads t ON t.THREAD_ID = p.OWNER_THREAD_ID`;
@@ -43,6 +46,7 @@ type Growth = Omit<StatementUse, 'statement'>;
 
 export type CounterGrowth = Pick<
   Period,
+  | 'countedMs'
   | 'queries'
   | 'logins'
   | 'refusedLogins'
@@ -84,6 +88,7 @@ export class CounterReader {
       Math.max(0, (this.#status.get(name) ?? 0) - (before.get(name) ?? 0));
     const deadlocks = grown('lock_deadlocks');
     return {
+      countedMs: Math.round(monotonicMs - sinceMs),
       queries: [...growth.values()].reduce((sum, { calls }) => sum + calls, 0),
       logins: grown('Connections'),
       refusedLogins: grown('Connection_errors_max_connections'),

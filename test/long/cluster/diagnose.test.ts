@@ -147,6 +147,28 @@ describe('diagnosis', () => {
     await demo.eventually('replication', async () => !(await conditionOf('ReplicationBlocked')));
   });
 
+  it('shows a replica for --replica while reads fall back to the primary', async (t) => {
+    const kubectl = await kubectlOf(demo);
+    const set = (ha) => kubectl('patch', 'myc/demo', '--type=merge', '-p', JSON.stringify({ spec: { ha } }));
+    t.after(() => set({ endBlockingSessions: 'voters' }));
+    await set({ endBlockingSessions: 'none', readFallback: 'primary' });
+    await demo.eventually('the setting', async () => {
+      const { observedGeneration, status } = await conditionOf('ConfigApplied');
+      const generation = await kubectl('get', 'myc/demo', '-o', 'jsonpath={.metadata.generation}');
+      return status === 'True' && observedGeneration === Number(generation);
+    });
+    for (const member of await demo.replicas()) await on(member, 'BEGIN', 'TABLE t');
+    await demo.sql("ALTER TABLE t COMMENT 'blocked'");
+    await demo.eventually('the fallback', async () => {
+      await demo.sql('INSERT u SELECT COUNT(*) FROM u');
+      return (await demo.sql('SELECT @@read_only', '--replica').catch(String)) === '0';
+    });
+    const { primary } = await demo.status();
+    const text = await top('--replica');
+    assert.match(text, /replication is blocked.*Lock holders/s);
+    assert.doesNotMatch(text.split('\n')[0], new RegExp(primary));
+  });
+
   it('grants the statistics tables of mysql', async () => {
     const tables = ['innodb_index_stats', 'innodb_table_stats'];
     const grants = tables.map((table) => ({ schema: 'mysql', table, privileges: ['SELECT'] }));

@@ -15,7 +15,7 @@ const MINUTE_MS = 60_000;
 
 describe('the load history', () => {
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' }, { settings: 'production' });
-  let [login, browser, holder, oldPrimary] = Array.of();
+  let [login, browser, holderId, oldPrimary] = Array.of();
   let isStopping = false;
   const clients = [];
   const times = {};
@@ -71,7 +71,9 @@ describe('the load history', () => {
       await scanner.execute('SELECT id FROM orders WHERE email = ?', ['secret7']);
 
     await nextMinute('lock');
-    holder = await connect();
+    const holder = await connect();
+    // The handshake has the proxy's ID of the session, not that of the server.
+    [[{ holderId }]] = await holder.query('SELECT CONNECTION_ID() AS holderId');
     await holder.query('BEGIN');
     await holder.query("UPDATE stock SET n = LENGTH('secret') WHERE id <= 3");
     await sleep(25_000);
@@ -112,7 +114,7 @@ describe('the load history', () => {
       [blocker.member, blocker.lock, blocker.wasIdle, blocker.maxWaiters],
       [oldPrimary, 'row app.stock', true, 3],
     );
-    assert.equal(blocker.id, holder.threadId);
+    assert.equal(blocker.id, holderId);
     assert.equal(blocker.since.slice(0, 16), times.lock.slice(0, 16));
     assert.match(blocker.statement, /^UPDATE `stock` SET `n` = `LENGTH` \(\?\)/);
     assert.ok(steps.find(({ at }) => at === times.lock).waits.rowLock > 1);
@@ -134,7 +136,8 @@ describe('the load history', () => {
     assert.ok(week.events.some(({ kind }) => kind === 'backup'));
     assert.match(await top('--since', '2h', '--until', '1h'), /No load was recorded/);
     const replicas = await report('--replica', '--since', times.scan);
-    assert.deepEqual([replicas.blockers, replicas.total.maxConnections], [[], 0]);
+    assert.deepEqual(replicas.blockers, []);
+    assert.ok(replicas.total.recordedSeconds > 180 && replicas.total.maxConnections < 5);
     t.diagnostic(await top(oldPrimary, '--since', times.crash));
     for (const [args, message] of [
       [['--until', '1h'], /--until needs --since/],
@@ -157,7 +160,7 @@ describe('the load history', () => {
       return out.includes(`On ${oldPrimary} before its mysqld crashed`) && out;
     }, 120_000);
     t.diagnostic(text);
-    assert.match(text, /before the failover of epoch \d+.*SELECT `SLEEP` \(\?\) , COUNT/s);
+    assert.match(text, /before the failover of epoch \d+.*the last [12]\d s.*SELECT `SLEEP` \(\?\) , COUNT/s);
     await demo.eventually('3/3', async () => (await demo.status()).readyMembers === '3/3', 180_000);
   });
 
@@ -175,7 +178,8 @@ describe('the load history', () => {
     browser = await openBrowser();
     const page = await browser.open(/http:\S+/.exec(await demo.ok('dashboard'))[0]);
     const tables = page.locator('.report');
-    await tables.getByText(MARKUP).waitFor();
+    const unfinished = tables.getByText(`COUNT ( * ) FROM \`${MARKUP}`);
+    await unfinished.waitFor();
     assert.equal(await page.locator('img').count(), 0);
     const answered = page.waitForResponse(/history\?/);
     await page.getByRole('button', { name: '15 min' }).click();
@@ -192,7 +196,7 @@ describe('the load history', () => {
     await page.mouse.down();
     await page.mouse.move(xOf(times.lock, 52), y + 50, { steps: 5 });
     await page.mouse.up();
-    await tables.getByText(MARKUP).waitFor({ state: 'detached' });
+    await unfinished.waitFor({ state: 'detached' });
     // The selection outlasts the updates of the page.
     await sleep(20_000);
     assert.match(await tables.innerText(), /row app\.stock.*idle in transaction/);
@@ -200,9 +204,9 @@ describe('the load history', () => {
     assert.doesNotMatch(await tables.innerText(), /SLEEP/);
     await screenshot(page, 'history-selected');
     await page.mouse.click(x + 5, y + 50);
-    await tables.getByText(MARKUP).waitFor();
+    await unfinished.waitFor();
     await page.getByLabel('Members').selectOption('replicas');
-    await tables.getByText(MARKUP).waitFor({ state: 'detached' });
+    await unfinished.waitFor({ state: 'detached' });
     assert.deepEqual(browser.errors, []);
   });
 

@@ -119,7 +119,7 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
         said += text;
       });
       await demo.eventually('the Job', () => /The Job \S+ runs|Following it/.test(said));
-      await meanwhile(child);
+      await meanwhile(child, () => said);
     } finally {
       child.kill(signal);
     }
@@ -308,6 +308,38 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
       /already ended.*Replaced|Replaced.*already ended/s,
     );
     assert.equal(await sql('SELECT COUNT(*) FROM shop.log'), '4');
+    await assertTidy();
+  });
+
+  it('is stopped by Ctrl-C although spec.readOnly was set meanwhile', async () => {
+    let said = () => '';
+    const code = await interrupted('SIGINT', async (_child, output) => {
+      said = output;
+      await patch({ readOnly: true });
+      await demo.eventually('read_only', async () => (await sql('SELECT @@read_only')) === '1');
+    });
+    assert.equal(code, 130);
+    assert.match(said(), /stopped by deleting its scratch cluster/);
+    await patch({ readOnly: false });
+    await demo.eventually('writes', async () => (await sql('SELECT @@read_only')) === '0');
+    await claimsGone('scratch');
+    assert.equal(await sql("SHOW TABLES FROM shop LIKE 'l'"), '');
+  });
+
+  it('does the work itself if its Job never begins to copy', async () => {
+    const what = ['--table', 'shop.log', '--as', 'taken'];
+    const code = await interrupted(
+      'SIGKILL',
+      async (child, said) => {
+        const [pid] = await demo.eventually('the process of the Job', jobProcess);
+        process.kill(pid, 'SIGSTOP');
+        await demo.eventually('the end', () => child.exitCode !== null, 400_000);
+        assert.match(said(), /has not begun to copy, so this command does the work/);
+      },
+      what,
+    );
+    assert.equal(code, 0);
+    assert.equal(await sql('SELECT COUNT(*) FROM shop.taken; DROP TABLE shop.taken'), '3');
     await assertTidy();
   });
 
