@@ -17,7 +17,7 @@ import {
 } from '@radondb/api/history';
 import fc from 'fast-check';
 import { HistoryFiles, readHistoryFiles } from '../src/history/files.ts';
-import { takeMinutes } from '../src/history/minutes.ts';
+import { shortened, takeMinutes } from '../src/history/minutes.ts';
 import { HistoryWriter } from '../src/history/writer.ts';
 
 const START = Date.parse('2027-01-01T00:00:00Z');
@@ -76,6 +76,15 @@ test('every sample is stored once, and those before an interruption one by one',
     }),
     { seed: 94 },
   );
+});
+
+test('a sample whose text was cut off at a value counts for its prepared statement', () => {
+  const counted = { ...UNUSED, statement: statementOf('shop', 'UPDATE t SET v=? WHERE id=?'), calls: 9 };
+  const samples = [
+    periodAt(START, 'UPDATE t SET v=? ...'),
+    { ...periodAt(START + 2_000), statements: [counted] },
+  ];
+  assert.deepEqual(shortened(sumOf(samples)).statements, [{ ...counted, activeMs: 2_000 }]);
 });
 
 test('a minute is one record, and the newest sample can be read at once', async () => {

@@ -28,6 +28,7 @@ test('no value survives, whatever the sql_mode and wherever the text is cut off'
       }),
       inner.map((text) => `/* ${text.replaceAll(/[*/]/g, '')} */`),
       inner.map((text) => `# ${text.replaceAll('\n', '')}\n`),
+      inner.map((text) => `--\n'\n${text.replaceAll(/['\\]/g, '')}'`),
       fc.constantFrom("/*!80000 'QQ */ QQ' */", '$$ QQ $$', '$a$ QQ $a$'),
     );
   fc.assert(

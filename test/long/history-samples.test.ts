@@ -158,6 +158,60 @@ for (const series of ['8.4', '9.7'] as const) {
       );
     });
 
+    it('credits the waiters of a victim to the session that blocks it', async () => {
+      await server.sql('CREATE TABLE IF NOT EXISTS shop.u LIKE shop.t');
+      const root = await client('BEGIN');
+      await root.execute('UPDATE t SET v = ? WHERE id = 1', ['secret']);
+      root.unprepare('UPDATE t SET v = ? WHERE id = 1');
+      begin((await client('BEGIN', 'TABLE u')).query('DELETE FROM t WHERE id = 1'));
+      await until('rowLock', 1);
+      begin((await client()).query('ALTER TABLE u FORCE'));
+      const { blockers } = await until('metadataLock', 1);
+      const text = series === '8.4' ? '(unknown)' : 'UPDATE `t` SET `v` = ? WHERE `id` = ?';
+      assert.deepEqual(
+        blockers.map((it) => [it.id, it.maxWaiters, it.statement.text]),
+        [[root.threadId, 2, text]],
+      );
+    });
+
+    it('names no session for a prepared XA transaction, and needs no InnoDB metric', async (t) => {
+      await server.sql("SET GLOBAL innodb_monitor_disable = 'lock_threads_waiting'");
+      t.after(() => server.sql("SET GLOBAL innodb_monitor_enable = 'lock_threads_waiting'"));
+      const xa = ["XA START 'a'", 'DELETE FROM t WHERE id = 1', "XA END 'a'", "XA PREPARE 'a'"];
+      const former = await client(...xa);
+      using _prepared = { [Symbol.dispose]: () => begin(server.sql("XA ROLLBACK 'a'")) };
+      begin((await client()).query('SELECT * FROM t WHERE id = 1 FOR UPDATE'));
+      assert.equal((await until('rowLock', 1)).blockers[0].id, 0);
+      for (const statement of ['DO 1', 'BEGIN']) {
+        await former.query(statement);
+        const now = await takeSample(query);
+        assert.equal(activityOf(now, now, { limit: 9 }).lockWaits[0].holder, null);
+      }
+    });
+
+    it('forgets a holder that has gone, also while it looks for no new one', async () => {
+      const first = await client('BEGIN', 'DELETE FROM t WHERE id = 1');
+      await client('BEGIN', 'DELETE FROM t WHERE id = 2');
+      begin((await client()).query('SELECT * FROM t WHERE id <= 2 FOR UPDATE'));
+      await until('rowLock', 1);
+      await first.query('ROLLBACK');
+      await new Promise((resolve) => setTimeout(resolve, 200));
+      nowMs = -100_000;
+      assert.deepEqual((await sample()).blockers, []);
+    });
+
+    it('counts each call of a short-lived prepared statement once', async () => {
+      const app = await client();
+      await sample(true);
+      for (let call = 0; call < 5; call += 1) {
+        await app.execute('SELECT ?', [1]);
+        app.unprepare('SELECT ?');
+      }
+      await app.ping();
+      const { queries, undigestedCalls } = await sample(true);
+      assert.deepEqual([queries, undigestedCalls], [5, series === '8.4' ? 5 : 0]);
+    });
+
     it('does not store the name of a user lock, which is a literal', async () => {
       const holder = await client("DO GET_LOCK('secret', 0)");
       begin((await client()).query("DO GET_LOCK('secret', 99)"));

@@ -209,7 +209,7 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
       /timeout/,
     );
     // Only the replica still has the prepared transaction, so its applier waits for the row.
-    await xa('SET sql_log_bin = 0', "XA ROLLBACK 'x'");
+    await primary.server.sql.rows('test', "XA ROLLBACK 'x'");
     await write(`INSERT INTO shop.t (id) VALUES (${id})`);
     const rows = (sql) => replica.server.sql.rows('test', sql);
     const waits = () => rows('SELECT * FROM performance_schema.data_lock_waits');

@@ -52,11 +52,23 @@ export function takeMinutes(
   return { done: groups.map((it) => shortened(sumOf(it))), rest: samples.slice(count) };
 }
 
+/** MySQL 8.4 shows a running prepared statement with its values, at which its text can be cut off. */
+function completed(use: StatementUse, all: readonly StatementUse[]): StatementUse {
+  const { schema, text } = use.statement;
+  if (use.calls > 0 || !text.endsWith('? ...')) return use;
+  const beginning = text.slice(0, -4).replace(/\([?, ]*$/, '(');
+  const [counted, another] = all.filter(
+    ({ calls, statement }) =>
+      calls > 0 && statement.schema === schema && statement.text.startsWith(beginning),
+  );
+  return counted === undefined || another ? use : { ...use, statement: counted.statement };
+}
+
 /** Keeps the top statements and blockers. The other statements are added up. */
 export function shortened(period: Period): Period {
   const weightOf = ({ statement, activeMs, totalMs }: StatementUse): number =>
     statement.key === OTHER_STATEMENTS.key ? -1 : Math.max(activeMs, totalMs);
-  const uses = period.statements
+  const uses = sumOfUses(period.statements.map((it) => completed(it, period.statements)))
     .toSorted((a, b) => weightOf(b) - weightOf(a))
     .map((it, index) => (index < STATEMENTS ? it : { ...it, statement: OTHER_STATEMENTS }));
   return {

@@ -2,6 +2,7 @@
 import { endOf, LONGEST_SAMPLE_MS, MINUTE_MS, type ServerEvent } from '@radondb/api/history';
 import { messageOf } from '@radondb/runtime';
 import { procFileReader } from '@radondb/runtime/files';
+import { currentPrimaryship } from '../core/cluster-log.ts';
 import type { TaskContext } from '../tasks/task.ts';
 import { Sampler } from './sampler.ts';
 import type { HistoryWriter } from './writer.ts';
@@ -43,18 +44,19 @@ export class Recorder {
       return;
     }
     for (const event of events) this.#writer.note(event);
-    const seen = view.observation();
     const isQuiet =
       nowMs - this.#activeAtMs > MINUTE_MS &&
       Math.abs(nowMs - this.#endMs) < QUIET_MS - SAMPLE_MS / 2;
-    if (seen === null || isQuiet) return;
+    if (view.observation() === null || isQuiet) return;
     const role = view.role();
-    if (role !== null) this.#isPrimary = role.name === 'primary';
+    // The lead of a standby site or of a migration stands for its primary.
+    const isElected = currentPrimaryship(view.cluster())?.primary === config.member;
+    this.#isPrimary = isElected || (this.#isPrimary && role?.name !== 'replica');
     try {
       const period = {
         ...(await this.#sample(nowMs, signal)),
         isPrimary: this.#isPrimary,
-        lagMs: this.#isPrimary ? 0 : Math.round(seen.lagMs ?? 0),
+        lagMs: Math.round(view.lagMs() ?? -1),
         memoryBytes: this.#memoryBytes(),
       };
       this.#writer.add({ period, phase: `${this.#pid} ${role?.name} ${role?.epoch}` });

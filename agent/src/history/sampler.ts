@@ -32,8 +32,10 @@ export class Sampler {
     const sessions = await sampleSessions(query, ms, waiters);
     const hasMetadataWaits = sessions.waits.metadataLock !== undefined;
     const startMs = this.#clock.monotonicMs();
-    if (waiters.length === 0 && !hasMetadataWaits) this.#holders = [];
-    else if (startMs >= this.#nextLookupMs) {
+    this.#holders = this.#holders.filter(({ id, lock }) =>
+      lock.startsWith('row') ? transactions.some((it) => it.session === id) : hasMetadataWaits,
+    );
+    if ((waiters.length > 0 || hasMetadataWaits) && startMs >= this.#nextLookupMs) {
       this.#holders = await findHolders(query, transactions, hasMetadataWaits).catch(orNone([]));
       const tookMs = this.#clock.monotonicMs() - startMs;
       this.#nextLookupMs = startMs + Math.min(MINUTE_MS, tookMs / LOCK_SHARE);

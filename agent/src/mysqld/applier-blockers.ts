@@ -5,7 +5,6 @@
 
 import { escapeControls } from '@radondb/api/logs';
 import { isNotOperatorSql } from '@radondb/api/v1';
-import { transactionThreadSql } from '@radondb/mysql/activity';
 import type { Session } from '@radondb/mysql/client';
 import { isClient } from './observe.ts';
 
@@ -28,7 +27,8 @@ const wordsOf = (text: string): string =>
 
 /**
  * `is_direct` is false for a session that may only be queued at the same table, or that has not
- * opened the table that is being flushed.
+ * opened the table that is being flushed. A row lock has the ID of the thread that created it, which
+ * need not be its owner. INNODB_TRX knows the owner, but it is a cache and can lack a new transaction.
  */
 const LOCK_HOLDERS = `
     SELECT held.OWNER_THREAD_ID AS THREAD_ID,
@@ -44,9 +44,10 @@ const LOCK_HOLDERS = `
       WHERE (wanted.LOCK_STATUS = 'PENDING' AND held.LOCK_TYPE IN (${STRONG_LOCKS}))
         OR (held.LOCK_STATUS = 'GRANTED' AND wanted.LOCK_STATUS = 'PENDING' AND wanted.LOCK_TYPE IN (${STRONG_LOCKS}))
         OR (held.LOCK_STATUS = 'GRANTED' AND applier.awaits_flush AND wanted.OBJECT_TYPE = 'TABLE')
-    UNION SELECT COALESCE(${transactionThreadSql('waits.BLOCKING_ENGINE_TRANSACTION_ID')}, waits.BLOCKING_THREAD_ID),
-        'row lock', TRUE FROM applier
-      JOIN performance_schema.data_lock_waits waits ON waits.REQUESTING_THREAD_ID = applier.THREAD_ID`;
+    UNION SELECT IF(trx.trx_id IS NULL, waits.BLOCKING_THREAD_ID, owner.THREAD_ID), 'row lock', TRUE FROM applier
+      JOIN performance_schema.data_lock_waits waits ON waits.REQUESTING_THREAD_ID = applier.THREAD_ID
+      LEFT JOIN information_schema.INNODB_TRX trx ON trx.trx_id = waits.BLOCKING_ENGINE_TRANSACTION_ID
+      LEFT JOIN performance_schema.threads owner ON owner.PROCESSLIST_ID = trx.trx_mysql_thread_id`;
 
 /**
  * A replicated FLUSH TABLES takes no lock. It waits for the statements that had opened a table before

@@ -41,6 +41,8 @@ export interface MemberView {
   health(member: string): { readonly health: MemberHealth; readonly ageMs: number } | null;
   /** The agent's latest periodic reading of its mysqld. */
   observation(): MysqlObservation | null;
+  /** The replication lag beyond an intended delay. Null if it is unknown. */
+  lagMs(): number | null;
   /** Null while mysqld does not run. */
   mysqldPid(): number | null;
   /** When mysqld last ended without a complete shutdown, as a Unix time. */

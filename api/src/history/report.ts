@@ -50,8 +50,8 @@ export interface Step {
   readonly refusedLogins: number;
   readonly deadlocks: number;
   readonly memoryBytes: number;
-  /** The highest of all members. */
-  readonly lagMs: number;
+  /** The highest of all replicas, without an intended delay. Null if none is known. */
+  readonly lagMs: number | null;
   readonly topStatement: string | null;
 }
 
@@ -105,7 +105,7 @@ export interface LoadReport {
     readonly accounts: readonly { readonly user: string; readonly connections: number }[];
   } | null;
   readonly deadlockTables: readonly string[];
-  /** Calls of statements for which MySQL's digest table had no room. */
+  /** Calls that MySQL has not counted by statement. */
   readonly undigestedCalls: number;
 }
 
@@ -214,6 +214,7 @@ function grouped(periods: readonly Period[], stepMs: number): ReadonlyMap<number
 function stepOf(atMs: number, sum: Period, lags: readonly Period[]): Step {
   const perMs = (value: number): number => round(value / (sum.ms || 1));
   const waits = WAIT_KINDS.map((kind) => [kind, sum.waits[kind] ?? 0] as const);
+  const lagMs = lags.reduce((max, it) => Math.max(max, it.lagMs), -1);
   const { maxConnections, logins, refusedLogins, deadlocks, memoryBytes } = sum;
   return {
     at: timeOf(atMs),
@@ -226,7 +227,7 @@ function stepOf(atMs: number, sum: Period, lags: readonly Period[]): Step {
     refusedLogins,
     deadlocks,
     memoryBytes,
-    lagMs: lags.reduce((max, it) => Math.max(max, it.lagMs), 0),
+    lagMs: lagMs < 0 ? null : lagMs,
     topStatement: ranked(sum).find(isNamed)?.statement.text ?? null,
   };
 }

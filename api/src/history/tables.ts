@@ -62,7 +62,7 @@ export function summaryOf(report: HistoryReport): readonly string[] {
       `Deadlocks: ${total.deadlocks}${earlier((it) => it.deadlocks)}${deadlockTables.length > 0 ? `, in ${deadlockTables.join(', ')}` : ''}`,
     before === null && 'The period before was not recorded, so there is no comparison.',
     undigestedCalls > 0 &&
-      `MySQL's digest table was full, so ${undigestedCalls} calls are not counted. Their statements appear with their load only. To count them, raise performance_schema_digests_size.`,
+      `MySQL did not count ${undigestedCalls} calls by statement, so those statements appear with their load only. Either performance_schema_digests_size is too small, or they were short-lived prepared statements on MySQL 8.4.`,
   ].filter((line) => line !== false);
 }
 

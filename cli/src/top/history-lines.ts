@@ -57,7 +57,7 @@ function stepRow(step: Step, report: HistoryReport): readonly string[] {
     String(step.maxConnections),
     String(step.logins),
     formatBytes(step.memoryBytes),
-    formatMs(step.lagMs),
+    step.lagMs === null ? '-' : formatMs(step.lagMs),
     statement.length > STATEMENT_WIDTH ? `${statement.slice(0, STATEMENT_WIDTH)}…` : statement,
   ];
 }

@@ -7,6 +7,8 @@ import type { Query } from './live.ts';
 import { isConflict } from './locks.ts';
 import {
   AWAITS_METADATA_LOCK,
+  DIGEST_TEXT,
+  IS_CALL,
   SELECT,
   STATEMENT_COLUMNS,
   statementFrom,
@@ -31,7 +33,7 @@ export interface Holder extends Pick<Blocker, 'id' | 'user' | 'host' | 'lock' | 
 
 type Held = Pick<Holder, 'id' | 'lock' | 'waiters'>;
 
-const ROW_WAITERS = `${SELECT} COUNT FROM information_schema.INNODB_METRICS WHERE NAME = 'lock_threads_waiting'`;
+const ROW_WAITERS = `${SELECT} IF(STATUS = 'enabled', COUNT, 1) FROM information_schema.INNODB_METRICS WHERE NAME = 'lock_threads_waiting'`;
 const TRANSACTIONS = `${SELECT} trx_id, trx_mysql_thread_id, trx_requested_lock_id FROM information_schema.INNODB_TRX
   WHERE trx_lock_structs > 0 ORDER BY trx_wait_started`;
 const METADATA_HOLDERS = `${SELECT} STRAIGHT_JOIN t.PROCESSLIST_ID, COALESCE(NULLIF(CONCAT_WS('.', h.OBJECT_SCHEMA,
@@ -44,7 +46,12 @@ const METADATA_HOLDERS = `${SELECT} STRAIGHT_JOIN t.PROCESSLIST_ID, COALESCE(NUL
   JOIN performance_schema.threads t ON t.THREAD_ID = h.OWNER_THREAD_ID
   WHERE NOT ${AWAITS_METADATA_LOCK} AND t.PROCESSLIST_ID IS NOT NULL ORDER BY t.PROCESSLIST_TIME DESC LIMIT 50`;
 
-/** The transactions that hold or want a lock. It is empty unless one of them waits. */
+/** The last command of an idle session may have been a ping, or the end of a prepared statement. */
+const LAST_CALL = `(SELECT ${DIGEST_TEXT} FROM performance_schema.events_statements_history s
+  WHERE s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0 AND (${IS_CALL} OR s.EVENT_NAME = 'statement/com/Execute')
+  ORDER BY s.EVENT_ID DESC LIMIT 1)`;
+
+/** The transactions that hold or want a lock. It is usually empty unless one of them waits. */
 export async function contendingTransactions(query: Query): Promise<readonly Transaction[]> {
   const [[waiting] = []] = await query(ROW_WAITERS);
   if (!(Number(waiting) > 0)) return [];
@@ -57,13 +64,22 @@ export async function findHolders(
   transactions: readonly Transaction[],
   hasMetadataWaits: boolean,
 ): Promise<readonly Holder[]> {
-  const held = [
-    ...(await rowHolders(query, transactions)),
-    ...(hasMetadataWaits ? await metadataHolders(query) : []),
-  ];
+  const found = [...(await rowHolders(query, transactions))];
+  for (const holder of hasMetadataWaits ? await metadataHolders(query) : []) {
+    // If it waits for a row itself, its waiters are those of that row's holder.
+    const waiter = transactions.find((it) => it.session === holder.id && it.wanted !== '');
+    const roots = waiter ? await rootsOf(query, transactions, waiter, LONGEST_CHAIN) : [holder];
+    found.push(...roots.map((it) => ({ ...it, waiters: holder.waiters })));
+  }
+  const sums = new Map<string, Held>();
+  for (const it of found) {
+    const key = `${it.id} ${it.lock}`;
+    sums.set(key, { ...it, waiters: it.waiters + (sums.get(key)?.waiters ?? 0) });
+  }
+  const held = [...sums.values()].map((it) => ({ ...it, waiters: Math.round(it.waiters) }));
   if (held.length === 0) return [];
   const sessions = await query(`${SELECT} t.PROCESSLIST_ID, t.PROCESSLIST_USER, t.PROCESSLIST_HOST,
-      t.PROCESSLIST_COMMAND, t.NAME, ${STATEMENT_COLUMNS}
+      t.PROCESSLIST_COMMAND, t.NAME, ${LAST_CALL} AS called, ${STATEMENT_COLUMNS}
     FROM ${THREADS} WHERE t.PROCESSLIST_ID IN (${held.map(({ id }) => id).join()})`);
   return held.flatMap((it) => {
     const row = sessions.find(([id]) => Number(id) === it.id);
@@ -71,11 +87,12 @@ export async function findHolders(
       const nobody = { ...it, user: '', host: '', isIdle: true, statement: UNKNOWN_STATEMENT };
       return it.id === 0 ? [nobody] : [];
     }
-    const [, user = '', host = '', command, thread, ...statement] = row;
+    const [, user = '', host = '', command, thread, called, schema, digested, raw] = row;
     // The workers of the applier wait for each other all the time.
     if (thread === 'thread/sql/replica_worker' && it.lock.startsWith('row')) return [];
     const isIdle = command === 'Sleep';
-    return [{ ...it, user, host, isIdle, statement: statementFrom(...statement) }];
+    const statement = statementFrom(schema, (isIdle && !raw && called) || digested, raw);
+    return [{ ...it, user, host, isIdle, statement }];
   });
 }
 
@@ -85,19 +102,13 @@ async function rowHolders(
 ): Promise<readonly Held[]> {
   const waiters = transactions.filter(({ wanted }) => /^[\d:]+$/.test(wanted));
   const examined = Math.min(EXAMINED_WAITERS, waiters.length);
-  const held = new Map<string, Held>();
+  const held: Held[] = [];
   for (let index = 0; index < examined; index += 1) {
     const waiter = waiters[Math.floor((index * waiters.length) / examined)];
-    for (const { id, lock } of await rootsOf(query, transactions, waiter, LONGEST_CHAIN)) {
-      const key = `${id} ${lock}`;
-      held.set(key, {
-        id,
-        lock,
-        waiters: (held.get(key)?.waiters ?? 0) + waiters.length / examined,
-      });
-    }
+    for (const root of await rootsOf(query, transactions, waiter, LONGEST_CHAIN))
+      held.push({ ...root, waiters: waiters.length / examined });
   }
-  return [...held.values()].map((it) => ({ ...it, waiters: Math.round(it.waiters) }));
+  return held;
 }
 
 /** Follows a waiter to the transactions that block it and that do not wait themselves. */

@@ -8,7 +8,7 @@ import {
 } from '@radondb/api/history';
 import type { Query } from './live.ts';
 import { HOUSEKEEPING } from './own-statements.ts';
-import { HAS_DIGEST, SELECT, statementFrom } from './sessions.ts';
+import { DIGEST_TEXT, HAS_DIGEST, IS_CALL, SELECT, statementFrom } from './sessions.ts';
 
 const TOP = 30;
 /** The most rows of one reading. Each keeps about 200 bytes in memory. */
@@ -19,6 +19,10 @@ const FULL_READ_MS = 3_600_000;
 const STATUS = `${SELECT} VARIABLE_NAME, VARIABLE_VALUE FROM performance_schema.global_status
     WHERE VARIABLE_NAME IN ('Connections', 'Connection_errors_max_connections')
   UNION ALL SELECT NAME, COUNT FROM information_schema.INNODB_METRICS WHERE NAME = 'lock_deadlocks'
+  UNION ALL SELECT 'executions', COUNT_STAR FROM performance_schema.events_statements_summary_global_by_event_name
+    WHERE EVENT_NAME = 'statement/com/Execute'
+  UNION ALL SELECT 'hasDigests', ENABLED = 'YES' AND @@performance_schema_digests_size <> 0
+    FROM performance_schema.setup_consumers WHERE NAME = 'statements_digest'
   UNION ALL SELECT 'version', VERSION()`;
 
 const DIGESTS = 'performance_schema.events_statements_summary_by_digest s';
@@ -31,7 +35,7 @@ const digestsQuery = (seconds: number | null): string =>
     COUNT_STAR, SUM_TIMER_WAIT DIV 1000000, SUM_ROWS_EXAMINED,
     ${seconds === null ? 'FALSE' : `FIRST_SEEN > NOW(6) - INTERVAL ${seconds} SECOND`} AS is_new
   FROM ${DIGESTS}
-  WHERE (DIGEST IS NULL OR ${HAS_DIGEST} AND (SCHEMA_NAME IS NOT NULL OR NOT REGEXP_LIKE(DIGEST_TEXT, '${HOUSEKEEPING}', 'i'))
+  WHERE (DIGEST IS NULL OR ${HAS_DIGEST} AND ${IS_CALL} AND (SCHEMA_NAME IS NOT NULL OR NOT REGEXP_LIKE(DIGEST_TEXT, '${HOUSEKEEPING}', 'i'))
     AND DIGEST_TEXT NOT LIKE '${PROXY_SETUP}')`;
 
 const PREPARED = `performance_schema.prepared_statements_instances p
@@ -73,7 +77,8 @@ export class CounterReader {
     const status = new Map((await query(STATUS)).map(([name = '', value = '']) => [name, value]));
     const digests = await query(`${digestsQuery(seconds)} ${isChanged} LIMIT ${MAX_ROWS}`);
     // Later versions count prepared statements in the digests.
-    const prepared = status.get('version')?.startsWith('8.') ? await query(PREPARED_COUNTS) : [];
+    const isOld = status.get('version')?.startsWith('8.') === true;
+    const prepared = isOld ? await query(PREPARED_COUNTS) : [];
 
     const growth = new Map<string, Growth>();
     this.#digests = addGrowth(growth, digests, this.#digests, isFull);
@@ -86,15 +91,19 @@ export class CounterReader {
 
     const grown = (name: string): number =>
       Math.max(0, (this.#status.get(name) ?? 0) - (before.get(name) ?? 0));
+    const callsOf = (prefix: string): number =>
+      [...growth].reduce((sum, [key, { calls }]) => sum + (key.startsWith(prefix) ? calls : 0), 0);
+    // A prepared statement loses its counters when it is closed.
+    const closed = isOld ? Math.max(0, grown('executions') - callsOf('P')) : 0;
     const deadlocks = grown('lock_deadlocks');
     return {
-      countedMs: Math.round(monotonicMs - sinceMs),
-      queries: [...growth.values()].reduce((sum, { calls }) => sum + calls, 0),
+      countedMs: status.get('hasDigests') === '1' ? Math.round(monotonicMs - sinceMs) : 0,
+      queries: callsOf('') + closed,
       logins: grown('Connections'),
       refusedLogins: grown('Connection_errors_max_connections'),
       deadlocks,
       deadlockTables: deadlocks > 0 ? await lastDeadlockTables(query) : [],
-      undigestedCalls: growth.get('')?.calls ?? 0,
+      undigestedCalls: (growth.get('')?.calls ?? 0) + closed,
       statements: await withTexts(query, growth),
     };
   }
@@ -138,7 +147,7 @@ async function withTexts(
   const texts = new Map<string, Statement>();
   if (digests?.length)
     for (const [key = '', schema, text] of await query(
-      `${SELECT} ${DIGEST_KEY} AS k, SCHEMA_NAME, LEFT(DIGEST_TEXT, 1024) FROM ${DIGESTS} WHERE ${DIGEST_KEY} IN (${digests.join()})`,
+      `${SELECT} ${DIGEST_KEY} AS k, SCHEMA_NAME, ${DIGEST_TEXT} FROM ${DIGESTS} WHERE ${DIGEST_KEY} IN (${digests.join()})`,
     ))
       texts.set(key, statementFrom(schema, text));
   if (prepared?.length)

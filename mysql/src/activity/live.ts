@@ -1,6 +1,5 @@
 /** Reads the activity of one server from the Performance Schema. It needs only SELECT. */
 import type { ActivityRows } from '@radondb/api/agent-protocol';
-import { transactionThreadSql } from './locks.ts';
 
 /** Runs a query, whose columns have distinct names. NULL is returned as the empty string. */
 export type Query = (sql: string) => Promise<string[][]>;
@@ -30,10 +29,18 @@ const SESSIONS = `SELECT t.THREAD_ID, t.PROCESSLIST_ID, t.PROCESSLIST_USER, t.PR
     FROM performance_schema.replication_applier_status_by_worker WHERE APPLYING_TRANSACTION <> '') w ON w.THREAD_ID = t.THREAD_ID
   WHERE t.PROCESSLIST_ID IS NOT NULL`;
 /**
+ * The thread of the transaction `id`. A row lock has the ID of the thread that created it, which is
+ * another one if that made an implicit lock explicit or split the page. Only the transaction itself
+ * creates its table locks. The result is 0 if that thread has left it, as after XA PREPARE.
+ */
+const OWNER = `(SELECT IF(EXISTS (SELECT 1 FROM performance_schema.events_transactions_current x
+      WHERE x.THREAD_ID = own.THREAD_ID AND (x.STATE <> 'ACTIVE' OR x.XA_STATE = 'PREPARED' OR x.EVENT_ID > own.EVENT_ID)), 0, own.THREAD_ID)
+    FROM performance_schema.data_locks own WHERE own.ENGINE_TRANSACTION_ID = id AND own.LOCK_TYPE = 'TABLE' LIMIT 1)`;
+/**
  * A queue on one row has a pair for every two sessions in it, so the number of pairs is limited.
  */
 const ROW_LOCKS = `WITH w AS (SELECT * FROM performance_schema.data_lock_waits LIMIT 500),
-  holder AS (SELECT id, ${transactionThreadSql('id')} AS thread
+  holder AS (SELECT id, ${OWNER} AS thread
     FROM (SELECT DISTINCT w.BLOCKING_ENGINE_TRANSACTION_ID AS id FROM w STRAIGHT_JOIN performance_schema.data_locks h
       ON h.ENGINE_LOCK_ID = w.BLOCKING_ENGINE_LOCK_ID AND h.ENGINE = w.ENGINE WHERE h.LOCK_STATUS = 'GRANTED') granted LIMIT 500)
   SELECT DISTINCT w.REQUESTING_THREAD_ID, COALESCE(holder.thread, w.BLOCKING_THREAD_ID) AS holder, l.OBJECT_SCHEMA, l.OBJECT_NAME

@@ -1,4 +1,4 @@
-/** Which locks conflict, and which session owns one. */
+/** Which metadata locks conflict. */
 
 const BLOCK_WRITES = ['SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'];
 const WRITES = ['SHARED_WRITE', 'SHARED_WRITE_LOW_PRIO'];
@@ -24,14 +24,4 @@ export function isConflict(wanted: string, held: string): boolean {
   return (
     wanted === 'EXCLUSIVE' || held === 'EXCLUSIVE' || CONFLICTS[wanted]?.includes(held) === true
   );
-}
-
-/**
- * The SQL for the thread of an InnoDB transaction. A row lock has the ID of the thread that created
- * it, which is another one if that thread made an implicit lock explicit or split the page. Only the
- * transaction itself creates its table locks.
- */
-export function transactionThreadSql(transactionId: string): string {
-  return `(SELECT own.THREAD_ID FROM performance_schema.data_locks own
-    WHERE own.ENGINE_TRANSACTION_ID = ${transactionId} AND own.LOCK_TYPE = 'TABLE' LIMIT 1)`;
 }

@@ -2,10 +2,13 @@
 
 /** A quoted name, a string, a comment, a word or a number. Each of them may be cut off. */
 const TOKEN =
-  /`[^`]*`?|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?|\/\*.*?(?:\*\/|$)|(?:#|--\s)[^\n]*|(?<![\w$])\$\w*\$|\.?\d[\w.]*(?:(?<=e)[+-]\d+)?|[\w$\u0080-\uffff]+/gis;
+  /`[^`]*`?|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?|\/\*.*?(?:\*\/|$)|(?:#|--(?![!-\uffff]))[^\n]*|(?<![\w$])\$\w*\$|\.?\d[\w.]*(?:(?<=e)[+-]\d+)?|[\w$\u0080-\uffff]+/gis;
+/** The Performance Schema cuts a statement off at about this length. */
+const CUT_BYTES = 1_020;
 /** A word that makes one literal with the string after it. */
 const INTRODUCER = /(?<![\w$])(?:[xbn]|_[a-z\d]+ ?)\?/gi;
 
+/** A text that is incomplete ends with ` ...`. */
 export function normalizeStatement(sql: string): string {
   let text = '';
   let from = 0;
@@ -17,7 +20,7 @@ export function normalizeStatement(sql: string): string {
     if (/^['"].*\\['"]|^\/\*[!+].*['"]|^\$\w*\$$/s.test(token)) return tidied(`${text}? ...`);
     text += replacementOf(token);
   }
-  return tidied(text + sql.slice(from));
+  return tidied(text + sql.slice(from) + (Buffer.byteLength(sql) >= CUT_BYTES ? ' ...' : ''));
 }
 
 function replacementOf(token: string): string {

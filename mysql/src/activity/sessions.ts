@@ -30,8 +30,13 @@ const ACCOUNTS = `${SELECT} COALESCE(t.PROCESSLIST_USER, 'unauthenticated user')
 
 /** MySQL 8.4 has no digest of a prepared statement, or only that of the EXECUTE that runs it. */
 export const HAS_DIGEST = "s.DIGEST_TEXT NOT LIKE 'EXECUTE `%'";
+/** The statements of an ORM differ at their end. */
+export const DIGEST_TEXT = `IF(CHAR_LENGTH(s.DIGEST_TEXT) > 1000,
+  CONCAT(LEFT(s.DIGEST_TEXT, 500), ' ... ', RIGHT(s.DIGEST_TEXT, 500)), s.DIGEST_TEXT)`;
+/** MySQL 9.7 also has digests for preparing and closing a statement. */
+export const IS_CALL = "s.DIGEST_TEXT NOT LIKE 'PREPARE %' AND s.DIGEST_TEXT NOT LIKE 'DEALLOCATE %'";
 /** The columns for `statementFrom`. */
-export const STATEMENT_COLUMNS = `t.PROCESSLIST_DB AS db, IF(${HAS_DIGEST}, LEFT(s.DIGEST_TEXT, 1024), NULL) AS digested,
+export const STATEMENT_COLUMNS = `t.PROCESSLIST_DB AS db, IF(${HAS_DIGEST}, ${DIGEST_TEXT}, NULL) AS digested,
   IF(${HAS_DIGEST}, NULL, LEFT(COALESCE(t.PROCESSLIST_INFO, s.SQL_TEXT), 1024)) AS raw`;
 export const THREADS = `performance_schema.threads t LEFT JOIN performance_schema.events_statements_current s
   ON s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0`;

@@ -124,6 +124,7 @@ describe('the load history', () => {
     assert.ok(unfinished.calls === 0 && unfinished.longestMs >= 4_000);
     assert.deepEqual(events.map((it) => it.kind).sort(), ['crash', 'failover', 'start']);
     assert.deepEqual(warnings, []);
+    assert.ok(steps[0].lagMs >= 0 && steps[0].lagMs !== null && steps[0].queriesPerSecond > 0);
     assert.doesNotMatch(JSON.stringify(statements), /radondb|performance_schema|@@/);
   });
 

@@ -2,6 +2,7 @@
 import type { MemberView } from '../../tasks/task.ts';
 import { liveEpoch } from '../epoch-mark.ts';
 import { readWatermark } from '../primary/watermark.ts';
+import { excessLagOf, lagOf } from '../replica/lag.ts';
 import { servingEpoch } from '../roles.ts';
 import type { SiteContext } from '../site/state.ts';
 
@@ -25,6 +26,7 @@ export function viewOf(context: SiteContext, isStopping: () => boolean): MemberV
       return heard && { health: heard.health, ageMs: clock.monotonicMs() - heard.heardAtMs };
     },
     observation: () => observed.observation,
+    lagMs: () => excessLagOf(context) ?? lagOf(context),
     mysqldPid: () => server.pid,
     crashedAtMs: () => crashedAtMs,
     peerSite: () => context.otherSite.latest(),
