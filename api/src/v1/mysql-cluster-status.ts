@@ -155,7 +155,7 @@ const operationSchema = Type.Object(
     id: Type.String({
       maxLength: 63,
       description:
-        'Request ID from the annotation, schedule/TIME for a scheduled comparison, or degrade/TIME for a recovery started by quorumLossPolicy.',
+        'Request ID from the annotation, schedule/TIME for a scheduled comparison, statefulset/TIME or reader-statefulset/TIME for kubectl rollout restart, or degrade/TIME for a recovery started by quorumLossPolicy.',
     }),
     state: Type.Enum(['Running', 'Done', 'Refused', 'Failed'], {
       type: 'string',

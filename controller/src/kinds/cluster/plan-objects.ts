@@ -21,6 +21,7 @@ import {
   revisionOf,
 } from './resources/pod-template.ts';
 import { respelledModels } from './resources/respelled.ts';
+import { ignoredRestarts } from './rollout-restart.ts';
 
 export interface ObjectsPlan {
   readonly actions: readonly Action[];
@@ -43,7 +44,7 @@ export interface TemplatePlan {
 export function planObjects(observation: Observation, model: ClusterModel): ObjectsPlan {
   const set = observation.objects.get(objectKey('StatefulSet', statefulSetName(model.name)));
   const readers = observation.objects.get(objectKey('StatefulSet', readersSetName(model.name)));
-  const desired = desiredObjects(model);
+  const desired = desiredObjects({ ...model, ignoredRestarts: ignoredRestarts(observation) });
   const actions = desired
     .map((it) => actionFor(it, observation))
     .filter((action) => action !== null);

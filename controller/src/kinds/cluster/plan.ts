@@ -52,6 +52,7 @@ import { AGENT_UPDATE, isCurrent, restartsOf } from './restart-causes.ts';
 import { fencedForRestore } from './restores.ts';
 import { electionSettings, selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
+import { rolloutRestarts } from './rollout-restart.ts';
 import { keptProblems } from './spec-problems.ts';
 import { outOfMemory } from './status/out-of-memory.ts';
 import { storedStatus } from './status/part.ts';
@@ -114,6 +115,7 @@ export function planMysqlCluster(observed: Observation): Plan {
     view: viewOf(observation, kept),
     pods: podFacts(observation, members),
     rollout,
+    rolloutRestarts: rolloutRestarts(observation),
     isPaused,
     isValid: all.length === 0,
     tls,

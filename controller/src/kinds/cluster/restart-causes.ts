@@ -5,6 +5,7 @@ import type { Observation } from './observation.ts';
 import { isAskedToRestart } from './operations/plan.ts';
 import type { ObjectsPlan } from './plan-objects.ts';
 import type { PodFacts, Restart } from './pod-facts.ts';
+import { awaitsRolloutRestart } from './rollout-restart.ts';
 import { needsRemount } from './storage/expansion.ts';
 
 export const AGENT_UPDATE: Restart = {
@@ -30,6 +31,7 @@ export function restartsOf(
   const read = observation.reports.get(pod.name)?.restartRevision ?? wanted.restartRevision;
   const isAsked =
     isAskedToRestart(observation.cluster, pod.uid) ||
+    awaitsRolloutRestart(observation, pod.name) ||
     (isChanged && isRequested(observation, 'restart'));
   return [
     isAsked && { cause: 'on request', waitsForWindow: false },

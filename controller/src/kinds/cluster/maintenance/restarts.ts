@@ -5,6 +5,7 @@ import type { Kept } from '../kept.ts';
 import type { Observation } from '../observation.ts';
 import type { PodFacts, Restart } from '../pod-facts.ts';
 import type { ClusterModel } from '../resources/model.ts';
+import { awaitsRolloutRestart } from '../rollout-restart.ts';
 import { storedStatus } from '../status/part.ts';
 import { tlsStateOf } from '../tls-state.ts';
 import { isRequested, type MaintenanceGate } from './gate.ts';
@@ -35,7 +36,9 @@ export function gateRestarts(input: {
   const outdated = model.running === 0 ? [] : pods.filter(needsWindow);
   const isNew = kept.bootstrap || kept.isRestoring === true;
   const mustWait = !gate.isOpen && !isNew && !isUrgent(observation, model.secrets);
-  const deferred = mustWait ? outdated.filter((pod) => !needsRepair(observation, pod)) : [];
+  const canWait = (pod: PodFacts): boolean =>
+    !needsRepair(observation, pod) && !awaitsRolloutRestart(observation, pod.name);
+  const deferred = mustWait ? outdated.filter(canWait) : [];
   const due = (pod: PodFacts): Restart | undefined =>
     restartsOf(pod).find((it) => !it.waitsForWindow || !deferred.includes(pod));
   return {

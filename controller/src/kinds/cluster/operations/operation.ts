@@ -1,7 +1,7 @@
 /** The interface that every operation implements. See docs/development/extending.md. */
 
 import type { MemberClient, MemberTarget } from '@radondb/agent-client';
-import type { OperationName, OperationRequest, OperationStatus } from '@radondb/api';
+import type { BadRequest, OperationName, OperationRequest, OperationStatus } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status';
 import type { KubeObject } from '@radondb/kube';
 import type { DdlWait } from '../ddl-wait.ts';
@@ -23,6 +23,8 @@ export interface OperationsInput {
    * Null if no rollout was planned, as when the cluster is paused, invalid or lacks its Secrets.
    */
   readonly rollout: RolloutStep | null;
+  /** What `kubectl rollout restart` has requested. */
+  readonly rolloutRestarts?: readonly (OperationRequest | BadRequest)[];
   /** The unfinished changes that need the maintenance window. Absent: unknown. */
   readonly pending?: readonly string[] | undefined;
   /** The DDL statement that delays switchovers, restarts and evictions, or null if none does. */

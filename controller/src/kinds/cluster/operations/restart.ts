@@ -3,6 +3,7 @@
  */
 import type { MysqlCluster, OperationRequest, OperationStatus } from '@radondb/api';
 import { describeStep } from '../rollout.ts';
+import { groupOfRestart } from '../rollout-restart.ts';
 import { whyNoneMatches } from '../verify/differing.ts';
 import { commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';
@@ -46,8 +47,11 @@ function pollRestart(
   input: OperationsInput,
 ): OperationStatus {
   const { rollout } = input;
-  if (request === null)
-    return ended(record, 'Failed', 'The request was replaced or withdrawn.', input);
+  const group = groupOfRestart(record.id);
+  if (request === null) {
+    const or = group === undefined ? '' : ', or the StatefulSet was created again';
+    return ended(record, 'Failed', `The request was replaced or withdrawn${or}.`, input);
+  }
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
   if (rollout?.kind !== 'done')
@@ -57,9 +61,12 @@ function pollRestart(
     );
   // The rollout is done as soon as the last outdated pod is gone.
   const isHibernated = (input.cluster['spec'] as MysqlCluster['spec'])?.replicas === 0;
-  const pending = isHibernated ? [] : input.members.filter((member) => !isBack(member, input));
+  const covered = input.members.filter(
+    (member) => group === undefined || input.voters.includes(member) === (group === 'voters'),
+  );
+  const pending = isHibernated ? [] : covered.filter((member) => !isBack(member, input));
   return pending.length === 0
-    ? ended(record, 'Done', 'All members have been restarted.', input)
+    ? ended(record, 'Done', `All ${group ?? 'members'} have been restarted.`, input)
     : withMessage(record, `Waiting for ${pending.join(', ')} to become ready.`);
 }
 

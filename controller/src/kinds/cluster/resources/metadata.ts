@@ -28,6 +28,8 @@ export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
  * pod was created with.
  */
 export const RESTART_ANNOTATION = OPERATION_ANNOTATIONS.restart;
+/** On a StatefulSet: the time of a `kubectl rollout restart` that is not carried out, or empty. */
+export const IGNORED_RESTART_ANNOTATION = 'radondb.com/ignored-restart';
 /**
  * For objects that can outlive the MysqlCluster. With label tracking, Argo CD assigns an object
  * without an owner to the application in `app.kubernetes.io/instance`, and prunes it because it is

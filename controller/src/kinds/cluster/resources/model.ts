@@ -128,6 +128,8 @@ export interface ClusterModel {
   readonly pod: CompleteMysqlClusterSpec['pod'];
   /** The value of the annotation that requests a rolling restart, or empty. */
   readonly restart: string;
+  /** See `IGNORED_RESTART_ANNOTATION`. */
+  readonly ignoredRestarts?: { readonly voters: string; readonly readers: string };
   readonly operator: OperatorModel;
   /**
    * Digests of the Secrets that pods read at startup. A change restarts the pods. Null if the

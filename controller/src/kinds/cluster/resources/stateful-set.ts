@@ -1,6 +1,6 @@
 import { DATA_VOLUME, membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
 import { STATEFUL_SETS } from '@radondb/kube/resources';
-import { claimLabels, memberSelector, objectOf, readerSelector } from './metadata.ts';
+import { claimLabels, IGNORED_RESTART_ANNOTATION, memberSelector, objectOf, readerSelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { podTemplate, readerTemplate } from './pod-template.ts';
 import { DECLARED_CLASS } from './volume-claim.ts';
@@ -16,6 +16,7 @@ export function statefulSet(model: ClusterModel): DesiredObject {
     running: model.running,
     selector: { matchLabels: memberSelector(model) },
     template: podTemplate(model),
+    ignoredRestart: model.ignoredRestarts?.voters ?? '',
   });
 }
 
@@ -31,6 +32,7 @@ export function readersSet(model: ClusterModel): readonly DesiredObject[] {
       running: model.readers.running,
       selector: readerSelector(model),
       template: readerTemplate(model, model.readers.resources),
+      ignoredRestart: model.ignoredRestarts?.readers ?? '',
     }),
   ];
 }
@@ -42,12 +44,14 @@ function setOf(
     readonly running: number;
     readonly selector: Readonly<Record<string, unknown>>;
     readonly template: ReturnType<typeof podTemplate>;
+    readonly ignoredRestart: string;
   },
 ): DesiredObject {
   return objectOf({
     resource: STATEFUL_SETS,
     model,
     name: set.name,
+    annotations: { [IGNORED_RESTART_ANNOTATION]: set.ignoredRestart },
     fields: {
       spec: {
         replicas: set.running,
