@@ -27,6 +27,7 @@ const CLUSTER: ClusterConfig = {
   failover: { enabled: true, delayMs: 0 },
   durability: 'strict',
   restartRevision: 's1',
+  online: { restartRevision: 'os1', dynamicRevision: 'or1' },
   dynamicRevision: 'r1',
   mysql: { version: '9.7', config: { max_connections: 77 }, memoryBytes: 2 * 1024 ** 3 },
 };
@@ -64,6 +65,7 @@ suite('a restarted container', () => {
   const newer: ClusterConfig = {
     ...CLUSTER,
     ...{ restartRevision: 's2', dynamicRevision: 'r2', durability: 'standard' },
+    online: { restartRevision: 'os2', dynamicRevision: 'or2' },
     mysql: { version: '9.7', config, memoryBytes: 8 * 1024 ** 3 },
   };
 
@@ -76,6 +78,7 @@ suite('a restarted container', () => {
     const { pod } = await read(folder);
     assert.equal(pod?.cluster.restartRevision, 's1');
     assert.equal(pod?.cluster.dynamicRevision, 'r2');
+    assert.deepEqual(pod?.cluster.online, { restartRevision: 'os1', dynamicRevision: 'or2' });
     assert.equal(pod?.cluster.durability, 'strict');
     assert.equal(pod?.cluster.mysql.memoryBytes, 2 * 1024 ** 3);
     assert.match(pod?.myCnf ?? '', /max[-_]connections *= *90/u);

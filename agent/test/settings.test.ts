@@ -5,12 +5,8 @@ import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/clien
 import { DAMAGED, IN_USE, MysqldStartError } from '@radondb/mysql/server';
 import { untilEnabled } from '../src/config/until-enabled.ts';
 import { CheckedConfig } from '../src/settings/checked-config.ts';
-import {
-  Settings,
-  SettingsRefusedError,
-  settingChanges,
-  withSettings,
-} from '../src/settings/settings.ts';
+import { settingChanges } from '../src/settings/setting-changes.ts';
+import { Settings, SettingsRefusedError, withSettings } from '../src/settings/settings.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {
@@ -18,6 +14,7 @@ function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {
     formatVersion: 1,
     ...{ clusterId: 'c', clusterName: 'demo', bootstrap: false, dynamicRevision: 'r1' },
     restartRevision: 's1',
+    online: { restartRevision: 'os1', dynamicRevision: 'or1' },
     members: [{ name: 'demo-0', raftId: 1, serverId: 1, host: 'demo-0' }],
     ports: MEMBER_PORTS,
     failover: { enabled: true, delayMs: 0 },
@@ -123,6 +120,8 @@ suite('settings at a start', () => {
     assert.equal(settings.restartRevision, 's1');
     await settings.apply({ revision: 'r2', config: {} }, set);
     assert.deepEqual([why(), settings.restartRevision], ['', '']);
+    await settings.apply({ revision: 'r2', config: {}, online: { revision: 'o', config: {} } }, set);
+    assert.equal(settings.online.restartRevision, '');
   });
 });
 
@@ -136,6 +135,28 @@ suite('settings without a restart', () => {
       'write {"table_open_cache":9,"wait_timeout":30}',
     ]);
     assert.equal(settings.revision, 'r2');
+  });
+
+  test('that old agents do not know have their own revision', async () => {
+    const { settings, set, done } = theSettings({ big_tables: true });
+    assert.deepEqual(settings.online, { restartRevision: 'os1', configRevision: 'or1' });
+    const online = { revision: 'or2', config: { connection_memory_limit: '2M' } };
+    const request = { revision: 'r1', config: {}, online };
+    await assert.rejects(settings.apply(request, unreachable), MysqlUnreachableError);
+    assert.equal(settings.online.configRevision, 'or1');
+    await settings.apply(request, set);
+    assert.deepEqual(done, [
+      'set big_tables DEFAULT',
+      'set connection_memory_limit 2097152',
+      'write {"connection_memory_limit":"2M"}',
+    ]);
+    assert.deepEqual(settings.online, { restartRevision: 'os1', configRevision: 'or2' });
+  });
+
+  test('that an old controller does not send keep their values', async () => {
+    const { settings, set, done } = theSettings({ big_tables: true });
+    await settings.apply({ revision: 'r2', config: { wait_timeout: 30 } }, set);
+    assert.deepEqual(done, ['set wait_timeout 30', 'write {"big_tables":true,"wait_timeout":30}']);
   });
 
   test('are kept for this pod once mysqld has come up with them', () => {

@@ -135,6 +135,11 @@ export interface ClusterConfig extends Omit<HaSettings, 'maxLagMs'> {
    * Identifies the settings that need no restart. The agent reports the value that it has applied.
    */
   readonly dynamicRevision: string;
+  /**
+   * The same two revisions for an agent that applies all of `DYNAMIC_VARIABLES`. Those above count
+   * only the variables that the agents of 0.4.0 apply, so that such an agent reports the truth.
+   */
+  readonly online?: { readonly restartRevision: string; readonly dynamicRevision: string };
   readonly mysql: {
     readonly version: '9.7' | '8.4';
     readonly config: Readonly<Record<string, ConfigValue>>;
@@ -240,6 +245,9 @@ const clusterConfigSchema = Type.Object({
   backup: Type.Optional(backupConfigSchema),
   restartRevision: Type.String(),
   dynamicRevision: Type.String(),
+  online: Type.Optional(
+    Type.Object({ restartRevision: Type.String(), dynamicRevision: Type.String() }),
+  ),
   mysql: Type.Object({
     version: Type.Enum([...MYSQL_VERSIONS], { type: 'string' }),
     config: configSchema,

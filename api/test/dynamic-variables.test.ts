@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { suite, test } from 'node:test';
 import { DEFAULT_MYSQL_CLUSTER_SPEC } from '../src/defaults/mysql-cluster.ts';
-import { DYNAMIC_VARIABLES, settingLiteral, splitConfig } from '../src/my-cnf/dynamic-variables.ts';
+import { DYNAMIC_VARIABLES, settingLiteral, splitConfig, splitConfigAsOldAgent } from '../src/my-cnf/dynamic-variables.ts';
 import { whyForbidden } from '../src/my-cnf/forbidden-variables.ts';
+import { unsafeValue } from '../src/my-cnf/forbidden-values.ts';
 import { KNOWN_VARIABLES } from '../src/my-cnf/known-variables.ts';
+import { RESTART_VARIABLES } from '../src/my-cnf/restart-variables.ts';
 import { renderMyCnf } from '../src/render-my-cnf.ts';
 
 suite('settings that need no restart', () => {
@@ -15,17 +18,39 @@ suite('settings that need no restart', () => {
       dataDir: '/d',
       tls: null,
       logFile: null,
+      resources: { memoryBytes: 2 ** 30 },
+      processors: 2,
     });
-    const ours = rendered.split('\n').map((line) => line.split(' = ')[0]);
+    // The operator's value of local_infile is MySQL's default.
+    const ours = rendered.replace('local_infile = OFF', '').split('\n').map((line) => line.split(' = ')[0]);
     for (const name of DYNAMIC_VARIABLES) {
       assert.ok(KNOWN_VARIABLES.has(name), name);
       assert.equal(whyForbidden(name), undefined, name);
+      assert.equal(unsafeValue(name, 'any'), undefined, name);
+      assert.ok(!RESTART_VARIABLES.some(({ names }) => names.includes(name)), name);
       assert.ok(!ours.includes(name) && !ours.includes(`loose_${name}`), name);
     }
   });
 
-  test('are recognized in any spelling and order, but not with a prefix', () => {
-    const split = splitConfig({
+  test('stay as they were released, because a change would restart running pods', () => {
+    const all = Object.fromEntries([...KNOWN_VARIABLES.keys()].map((name) => [name, 1]));
+    const digests = [splitConfigAsOldAgent, splitConfig].map((split) =>
+      createHash('sha256').update(Object.keys(split(all).dynamic).join()).digest('hex').slice(0, 12),
+    );
+    assert.deepEqual(digests, ['399e22a3e39f', '4331746f9ee8']);
+  });
+
+  test('include the memory limits of connections, and names with the prefix loose', () => {
+    const config = { 'connection-memory-limit': '64M', loose_long_query_time: 1, back_log: 9 };
+    assert.deepEqual(splitConfig(config), {
+      dynamic: { connection_memory_limit: '64M', long_query_time: 1 },
+      restart: { back_log: 9 },
+    });
+    assert.deepEqual(splitConfigAsOldAgent(config), { dynamic: {}, restart: config });
+  });
+
+  test('are recognized by old agents in any spelling and order, but not with a prefix', () => {
+    const split = splitConfigAsOldAgent({
       'wait-timeout': 30,
       Max_Connections: 5,
       table_open_cache: 9,
@@ -42,6 +67,11 @@ suite('settings that need no restart', () => {
     ['max_allowed_packet', '1g', 'number', '1073741824'],
     ['long_query_time', '0.5', 'number', '0.5'],
     ['slow_query_log', true, 'text', 'ON'],
+    ['slow_query_log', 1, 'text', 'ON'],
+    ['general_log', 'false', 'text', 'OFF'],
+    ['innodb_change_buffering', 0, 'number', '0'],
+    ['optimizer_switch', 'mrr=off', 'text', 'default,mrr=off'],
+    ['optimizer_switch', 'mrr=off,default', 'text', 'mrr=off,default'],
     ['transaction_isolation', 'READ-COMMITTED', 'text', 'READ-COMMITTED'],
     ['sql_mode', "x'; DROP", 'text', "x'; DROP"],
   ] as const)

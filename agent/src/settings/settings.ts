@@ -1,7 +1,7 @@
 /** The settings that the agent and mysqld of a pod apply without a restart. */
 
 import { EventEmitter, once } from 'node:events';
-import { type ClusterConfig, checkConfig, type Finding } from '@radondb/api';
+import { type ClusterConfig, checkConfig, type Finding, type MemberReport } from '@radondb/api';
 import {
   type ConfigureRequest,
   type HaSettings,
@@ -9,13 +9,19 @@ import {
   loginRefusalOf,
   type SiteSettings,
 } from '@radondb/api/agent-protocol';
-import { type Config, DYNAMIC_VARIABLES, settingLiteral, splitConfig } from '@radondb/api/my-cnf';
+import {
+  type Config,
+  DYNAMIC_VARIABLES,
+  splitConfig,
+  splitConfigAsOldAgent,
+} from '@radondb/api/my-cnf';
 import { settingsRejected } from '@radondb/api/status';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { StartGuard } from '../mysqld/start-guard.ts';
 import type { SettingChange } from '../ports.ts';
 import { type CheckedConfig, isSameConfig } from './checked-config.ts';
+import { settingChanges } from './setting-changes.ts';
 
 /** The settings cannot be applied now, or not at all; `details` says which. */
 export class SettingsRefusedError extends Error {
@@ -27,20 +33,6 @@ export class SettingsRefusedError extends Error {
     super(message);
     this.details = details;
   }
-}
-
-/** Returns the variables that differ. A removed one has the value null. */
-export function settingChanges(
-  before: ClusterConfig['mysql']['config'],
-  after: ClusterConfig['mysql']['config'],
-): readonly SettingChange[] {
-  const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
-  return names
-    .filter((name) => before[name] !== after[name])
-    .map((name) => {
-      const value = after[name];
-      return { name, value: value === undefined ? null : settingLiteral(name, value) };
-    });
 }
 
 /** The part of `MysqldServer` that settings are applied to. */
@@ -68,6 +60,7 @@ export class Settings {
   /** The settings that need a restart. They keep the values that the agent started with. */
   readonly #restart: ClusterConfig['mysql']['config'];
   #revision: string;
+  #onlineRevision: string | undefined;
   #ha: Partial<HaSettings>;
   #last: Promise<void> = Promise.resolve();
 
@@ -82,6 +75,7 @@ export class Settings {
     this.#sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
     this.#revision = dynamicRevision;
+    this.#onlineRevision = deps.cluster.online?.dynamicRevision;
     this.#ha = {
       failover,
       ...(maxLagMs === undefined ? {} : { maxLagMs }),
@@ -153,6 +147,14 @@ export class Settings {
     return this.#revision;
   }
 
+  /** Both revisions as in `ClusterConfig.online`, unless an older controller has given none. */
+  get online(): MemberReport['online'] {
+    const started = this.#deps.cluster.online?.restartRevision;
+    if (started === undefined || this.#onlineRevision === undefined) return undefined;
+    const restartRevision = this.restartRevision === '' ? '' : started;
+    return { restartRevision, configRevision: this.#onlineRevision };
+  }
+
   get findings(): readonly Finding[] {
     const { rejection } = this.#deps.checked;
     return rejection === null ? [] : [settingsRejected(rejection)];
@@ -170,15 +172,20 @@ export class Settings {
   }
 
   async #apply(
-    { revision, config, ha }: ConfigureRequest,
+    request: ConfigureRequest,
     server: ConfiguredServer,
     logins: Logins | undefined,
   ): Promise<void> {
-    if (revision === this.#revision) return;
+    const { revision, online, ha } = request;
+    if (revision === this.#revision && online?.revision === this.#onlineRevision) return;
     // Applied even if mysqld rejects its settings, because a failover may depend on these.
     if (ha !== undefined) this.#ha = ha;
     this.#changes.emit('change');
     const { checked, cluster } = this.#deps;
+    const config = online?.config ?? {
+      ...splitConfig(splitConfigAsOldAgent(checked.wanted).restart).dynamic,
+      ...request.config,
+    };
     const problems = [
       ...Object.keys(config)
         .filter((name) => !DYNAMIC_VARIABLES.has(name))
@@ -197,6 +204,7 @@ export class Settings {
       else checked.wanted = wanted;
     }
     this.#revision = revision;
+    this.#onlineRevision = online?.revision;
   }
 
   /** All or nothing. All members get these settings at once, so each undoes what locks logins out. */
@@ -207,13 +215,15 @@ export class Settings {
     logins: Logins | undefined,
   ): Promise<void> {
     const { checked } = this.#deps;
-    const { restart, dynamic } = splitConfig(checked.running);
+    const { running } = checked;
+    const { restart } = splitConfig(running);
+    const next = { ...restart, ...config };
     const refusal = async (): Promise<string | null> =>
       loginRefusalOf({ logins: await logins?.check() });
     const wasRefusing = (await refusal()) !== null;
     let objection: string | null = null;
     try {
-      await sql.setGlobals(settingChanges(dynamic, config));
+      await sql.setGlobals(settingChanges(running, next));
       const refused = await refusal();
       if (refused !== null && !wasRefusing) objection = `with these settings, mysqld ${refused}`;
     } catch (error) {
@@ -221,7 +231,7 @@ export class Settings {
       objection = error.message.replace(/^settings: /u, '');
     }
     if (objection !== null) {
-      await sql.setGlobals(settingChanges(config, dynamic));
+      await sql.setGlobals(settingChanges(next, running));
       await logins?.check();
       checked.wanted = wanted;
       checked.reject(wanted, objection);
@@ -229,7 +239,7 @@ export class Settings {
     }
     checked.wanted = wanted;
     this.#isPartlyApplied = !isSameConfig(restart, this.#restart);
-    await checked.accept({ ...restart, ...config });
+    await checked.accept(next);
   }
 }
 

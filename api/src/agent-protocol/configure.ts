@@ -60,8 +60,10 @@ export type HaSettings = Infer<typeof haSettingsSchema>;
 const configureRequestSchema = Type.Object({
   /** The member reports it as `configRevision` once it has applied the settings. */
   revision: text,
-  /** The dynamic variables of `spec.mysql.config`. */
+  /** The variables of `spec.mysql.config` that the agents of 0.4.0 apply. They refuse others. */
   config: configSchema,
+  /** All dynamic variables, in place of `config`. Absent: the others keep their values. */
+  online: Type.Optional(Type.Object({ revision: text, config: configSchema })),
   /** Absent: the current settings stay in effect. */
   ha: Type.Optional(haSettingsSchema),
 });

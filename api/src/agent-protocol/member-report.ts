@@ -218,6 +218,8 @@ const memberReportSchema = Type.Object({
    * The revision of the dynamic settings in use. Absent if the agent applies them only at a start.
    */
   configRevision: Type.Optional(text),
+  /** Both revisions as in `ClusterConfig.online`. Absent from the agents of 0.4.0 and earlier. */
+  online: Type.Optional(Type.Object({ restartRevision: text, configRevision: text })),
   /**
    * The latest requested rebuild. Null if there is none, or if the agent has lost the request,
    * which must then be repeated. Absent from agents that do not support request IDs.

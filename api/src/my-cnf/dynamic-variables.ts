@@ -1,45 +1,41 @@
-/**
- * The settings that are applied with SET GLOBAL. For each of them, SET GLOBAL … = DEFAULT has the
- * same effect as starting without the setting. That excludes settings that the operator renders,
- * that the agent sets for a role, or that mysqld computes at its start. All other settings are
- * applied with a restart, which is always safe.
- *
- * `test/integration/mysqld-variables.test.ts` checks the list against a real server.
- */
+/** Separates the settings that are applied with SET GLOBAL from those that need a restart. */
 import type { ConfigValue } from '../v1/values.ts';
+import { DYNAMIC_VARIABLES, FIRST_DYNAMIC_VARIABLES } from './dynamic-variable-names.ts';
 import { KNOWN_VARIABLES } from './known-variables.ts';
-import { readVariableName } from './variable-name.ts';
+import { readVariableName, type VariableName } from './variable-name.ts';
 import { configText, wholeNumber } from './variable-value.ts';
 
-export const DYNAMIC_VARIABLES: ReadonlySet<string> = new Set(
-  `binlog_cache_size binlog_expire_logs_seconds bulk_insert_buffer_size connect_timeout cte_max_recursion_depth
-  eq_range_index_dive_limit general_log group_concat_max_len innodb_io_capacity
-  innodb_lock_wait_timeout innodb_lru_scan_depth innodb_max_dirty_pages_pct innodb_old_blocks_time
-  innodb_online_alter_log_max_size innodb_print_all_deadlocks innodb_stats_persistent_sample_pages
-  innodb_thread_concurrency interactive_timeout join_buffer_size lock_wait_timeout
-  log_queries_not_using_indexes log_slow_admin_statements log_slow_extra log_slow_replica_statements
-  log_throttle_queries_not_using_indexes long_query_time max_allowed_packet max_connect_errors max_connections
-  max_execution_time max_heap_table_size max_join_size max_prepared_stmt_count max_sort_length
-  max_user_connections min_examined_row_limit net_read_timeout net_retry_count net_write_timeout
-  optimizer_prune_level read_buffer_size read_rnd_buffer_size slow_launch_time slow_query_log
-  sort_buffer_size sql_mode tmp_table_size transaction_isolation transaction_prealloc_size wait_timeout`.split(
-    /\s+/,
-  ),
-);
+export { DYNAMIC_VARIABLES };
 
 export type Config = Readonly<Record<string, ConfigValue>>;
 
-/**
- * Splits settings by whether they need a restart. The keys of `dynamic` are normalized and sorted.
- */
-export function splitConfig(config: Config): {
+export interface SplitConfig {
+  /** Its keys are normalized and sorted. */
   readonly dynamic: Config;
   readonly restart: Config;
-} {
+}
+
+/** Splits settings by whether they need a restart. */
+export function splitConfig(config: Config): SplitConfig {
+  return split(
+    config,
+    ({ modern, prefixes }) =>
+      prefixes.every((it) => it === 'loose') && DYNAMIC_VARIABLES.has(modern),
+  );
+}
+
+/** As the agents of 0.4.0 and earlier split them. */
+export function splitConfigAsOldAgent(config: Config): SplitConfig {
+  return split(
+    config,
+    ({ modern, prefixes }) => prefixes.length === 0 && FIRST_DYNAMIC_VARIABLES.has(modern),
+  );
+}
+
+function split(config: Config, appliesOnline: (name: VariableName) => boolean): SplitConfig {
   const entries = Object.entries(config).map(([written, value]) => {
-    const { modern, prefixes } = readVariableName(written);
-    const isDynamic = prefixes.length === 0 && DYNAMIC_VARIABLES.has(modern);
-    return { written, modern, value, isDynamic };
+    const name = readVariableName(written);
+    return { written, modern: name.modern, value, isDynamic: appliesOnline(name) };
   });
   const dynamic = entries
     .filter(({ isDynamic }) => isDynamic)
@@ -57,13 +53,22 @@ export type SettingLiteral =
   | { readonly kind: 'number'; readonly text: string }
   | { readonly kind: 'text'; readonly text: string };
 
-/** Converts a value that has passed `checkConfig`. SET GLOBAL accepts no suffixes, as in 64M. */
+/** SET GLOBAL changes only the flags that it names, while my.cnf starts from the defaults. */
+const FLAG_SETS = ['optimizer_switch', 'optimizer_trace', 'optimizer_trace_features'];
+
+/**
+ * Converts a value that has passed `checkConfig`. SET GLOBAL accepts no suffixes, as in 64M, and
+ * neither TRUE nor a number in quotes.
+ */
 export function settingLiteral(name: string, value: ConfigValue): SettingLiteral {
   const text = configText(value);
   const type = KNOWN_VARIABLES.get(name);
   const integer = type === 'integer' ? wholeNumber(text) : undefined;
   if (integer !== undefined) return { kind: 'number', text: String(integer) };
-  const isNumber = type === 'number' && /^\d{1,20}(\.\d{1,20})?$/.test(text);
-  if (isNumber || (type === 'enum' && /^\d$/.test(text))) return { kind: 'number', text };
+  if (type === 'boolean' && /^(true|1)$/i.test(text)) return { kind: 'text', text: 'ON' };
+  if (type === 'boolean' && /^(false|0)$/i.test(text)) return { kind: 'text', text: 'OFF' };
+  if (/^\d{1,20}(\.\d{1,20})?$/.test(text)) return { kind: 'number', text };
+  if (FLAG_SETS.includes(name) && !/(^|,)default(,|$)/i.test(text))
+    return { kind: 'text', text: text === '' ? 'default' : `default,${text}` };
   return { kind: 'text', text };
 }

@@ -59,6 +59,8 @@ export class AgentWorld extends ApiWorld {
   readonly settings = new Map<string, string>();
   /** Member → revision of what its agent read when it started. */
   readonly started = new Map<string, string>();
+  /** Member → its revisions of `ClusterConfig.online`. Agents of 0.4.0 have none. */
+  readonly online = new Map<string, { restartRevision: string; configRevision: string }>();
   /** The desired voters that were last sent. */
   wanted: readonly string[] | null = null;
   /** The desired readers that were last sent. */
@@ -148,6 +150,7 @@ export class AgentWorld extends ApiWorld {
       ...(this.link && { link: this.link }),
       configRevision: this.settings.get(member) ?? '',
       restartRevision: this.started.get(member) ?? '',
+      ...(this.online.has(member) && { online: this.online.get(member) }),
       findings: [...(broken ? [DOES_NOT_START] : []), ...this.findings],
       failovers: [],
       rssBytes: 1,
@@ -185,10 +188,15 @@ export class AgentWorld extends ApiWorld {
       this.writes.push(`set read-only ${readOnly}`);
       this.readOnly = readOnly;
     },
-    configure: async ({ member }: MemberTarget, { revision }: ConfigureRequest): Promise<void> => {
+    configure: async (
+      { member }: MemberTarget,
+      { revision, online }: ConfigureRequest,
+    ): Promise<void> => {
       this.writes.push(`configure ${member}`);
       if (this.settingsRefused !== null) throw new MemberError(this.settingsRefused, 'REFUSED');
       this.settings.set(member, revision);
+      const known = this.online.get(member);
+      if (known) this.online.set(member, { ...known, configRevision: online?.revision ?? '' });
     },
     fence: async ({ member }: MemberTarget, { fenced }: { fenced: boolean }): Promise<void> => {
       this.writes.push(`${fenced ? 'fence' : 'unfence'} ${member}`);

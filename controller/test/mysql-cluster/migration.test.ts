@@ -154,7 +154,9 @@ test('a cutover waits for the restart that a change of the settings needs', () =
   const migration = migrationSettings(cluster, aSecret(LOGIN));
   const planFor = (restartRevision) => {
     const reports = new Map([['demo-0', aReport('demo-0', {}, { restartRevision })]]);
-    return planMigration({ cluster, reports, migration }, applyDefaults(cluster), 'new');
+    return planMigration({ cluster, reports, migration }, applyDefaults(cluster), {
+      restartRevision: 'new',
+    });
   };
   const held = planFor('old');
   assert.deepEqual(held.actions[0], { do: 'set-migration', members: ['demo-0'], isHeld: true });

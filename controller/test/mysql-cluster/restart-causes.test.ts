@@ -53,7 +53,9 @@ const CASES = [
   {
     note: 'demo-1 because it started with an outdated ConfigMap',
     waits: true,
-    arrange: running((world) => world.started.set('demo-1', 'outdated')),
+    arrange: running((world) =>
+      Object.assign(world.online.get('demo-1'), { restartRevision: 'outdated' }),
+    ),
   },
   {
     note: 'demo-2 to load the renewed certificates',

@@ -159,9 +159,12 @@ for (const [cause, withdraw] of [
 test('the same annotation in spec.pod is a change of the spec, which waits for the window', async () => {
   const annotated = (time) => ({ pod: { annotations: { [RESTARTED_AT]: time } } });
   const world = await aRunningCluster({ maintenance: CLOSED });
-  for (const time of [FIRST, SECOND, null]) {
+  for (const time of [FIRST, SECOND, null, FIRST]) {
     world.spec(annotated(time));
     await converge(world);
     assert.deepEqual([restarts(world), states(world)], [[], []]);
   }
+  rolloutRestart(world, SECOND);
+  await converge(world);
+  assert.deepEqual([restarts(world), states(world)], [[], [`statefulset/${SECOND} Refused`]]);
 });

@@ -88,7 +88,7 @@ function factsOf(name: string, letter: string): readonly PodFacts[] {
     {
       name,
       uid: name,
-      revision: 'any',
+      annotations: {},
       restart,
       isPlaced: true,
       isTerminating: letter === 't',

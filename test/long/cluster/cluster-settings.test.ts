@@ -129,8 +129,8 @@ describe('server settings', { skip }, () => {
   });
 
   it('starts a new pod with the last good settings when mysqld rejects the new ones', async () => {
-    await configure({ optimizer_switch: 'no_such_flag=on' });
-    assert.match(await condition('Stalled', 'SettingsRejected'), /no_such_flag.*optimizer_switch/);
+    await configure({ replica_type_conversions: 'NO_SUCH' });
+    assert.match(await condition('Stalled', 'SettingsRejected'), /NO_SUCH.*replica_type_conversions/);
     await demo.whole();
     await restarted((await demo.status()).primary, async ({ dataDir }) => {
       const { primary } = await demo.status();
@@ -142,7 +142,7 @@ describe('server settings', { skip }, () => {
   });
 
   it('reports the tables that a clone leaves empty when other engines are enabled', async () => {
-    await configure({ optimizer_switch: null, disabled_storage_engines: '' });
+    await configure({ replica_type_conversions: null, disabled_storage_engines: '' });
     await condition('ConfigApplied', 'AllCurrent');
     await demo.whole();
     await demo.sql(

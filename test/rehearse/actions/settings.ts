@@ -50,10 +50,10 @@ export const SETTINGS: readonly Action[] = [
     // Other actions would wait for the rolling restart that it stops.
     claims: ['voters'],
     async run({ site }) {
-      await site.change(config({ optimizer_switch: 'no_such_flag=on' }));
+      await site.change(config({ replica_type_conversions: 'NO_SUCH' }));
       const stalled = await site.waitFor('the setting is reported', (it) => holds(it, 'Stalled'));
-      await site.change(config({ optimizer_switch: null }));
-      assert.match(conditionOf(stalled, 'Stalled').message, /no_such_flag/);
+      await site.change(config({ replica_type_conversions: null }));
+      assert.match(conditionOf(stalled, 'Stalled').message, /NO_SUCH/);
     },
   },
   {

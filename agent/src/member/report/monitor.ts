@@ -84,10 +84,11 @@ export class Monitor implements MetricsAppDeps {
     };
     const findings = [...report.findings, ...this.#parts.findings()];
     if (settings === undefined) return { ...report, findings };
-    const { restartRevision, revision } = settings;
+    const { restartRevision, revision, online } = settings;
     findings.push(...settings.findings);
     const siteSettings = settings.sites ?? null;
-    return { ...report, findings, restartRevision, configRevision: revision, siteSettings };
+    const revisions = { restartRevision, configRevision: revision, ...(online && { online }) };
+    return { ...report, findings, ...revisions, siteSettings };
   }
 
   async #proxyConnections(): Promise<number> {

@@ -15,6 +15,8 @@ import type { Observation } from './observation.ts';
 import type { ClusterModel, DesiredObject } from './resources/model.ts';
 import { desiredObjects } from './resources/objects.ts';
 import {
+  type Annotations,
+  matchesTemplate,
   podTemplate,
   REVISION_ANNOTATION,
   readerTemplate,
@@ -33,12 +35,12 @@ export interface ObjectsPlan {
 }
 
 export interface TemplatePlan {
-  /** Revision that pods should have. */
-  readonly revision: string;
-  /** A pod that is deleted now comes back with that revision. */
+  /** The annotations of the template, with the revisions that pods should have. */
+  readonly annotations: Annotations;
+  /** A pod that is deleted now comes back with those revisions. */
   readonly isTemplateSeen: boolean;
-  /** Whether that revision differs only in the spelling of image names. */
-  readonly isRespelled: (revision: string) => boolean;
+  /** Whether a pod's revisions differ only in the spelling of image names. */
+  readonly isRespelled: (pod: Annotations) => boolean;
 }
 
 export function planObjects(observation: Observation, model: ClusterModel): ObjectsPlan {
@@ -85,14 +87,14 @@ function templatePlan(
   model: ClusterModel,
   template: typeof podTemplate,
 ): TemplatePlan {
-  const revision = revisionOf(template(model));
-  let respelled: readonly string[] | undefined;
+  const wanted = template(model);
+  let respelled: readonly Annotations[] | undefined;
   return {
-    revision,
-    isTemplateSeen: set !== undefined && isSeen(set, revision),
-    isRespelled(other) {
-      respelled ??= respelledModels(model).map((it) => revisionOf(template(it)));
-      return respelled.includes(other);
+    annotations: wanted.metadata.annotations,
+    isTemplateSeen: set !== undefined && isSeen(set, revisionOf(wanted)),
+    isRespelled(pod) {
+      respelled ??= respelledModels(model).map((it) => template(it).metadata.annotations);
+      return respelled.some((it) => matchesTemplate(pod, it));
     },
   };
 }

@@ -45,11 +45,12 @@ import { afterFlush, deletePod, planHibernation } from './planned-stop.ts';
 import { type PodFacts, podFacts } from './pod-facts.ts';
 import { planProxy } from './proxy/plan.ts';
 import { lacksReadsLabel } from './read-fallback.ts';
-import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
+import { clusterConfig, configureRequest } from './resources/config-map.ts';
 import type { ClusterModel } from './resources/model.ts';
 import { modelOf } from './resources/model-of.ts';
 import { AGENT_UPDATE, isCurrent, restartsOf } from './restart-causes.ts';
 import { fencedForRestore } from './restores.ts';
+import { lacksSettings, type Revisions } from './revisions.ts';
 import { electionSettings, selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { rolloutRestarts } from './rollout-restart.ts';
@@ -128,7 +129,7 @@ export function planMysqlCluster(observed: Observation): Plan {
   // Actions, events and conditions keep this order.
   const features = combine([
     planReadOnly(observation, cluster, inForce !== null),
-    planMigration(observation, inForce, work.restartRevision),
+    planMigration(observation, inForce, work.revisions),
     // Before `work`, because pods need the TLS Secrets.
     copy.isHeld ? {} : tls,
     work,
@@ -217,8 +218,7 @@ interface Work extends FeaturePlan {
   readonly pods: readonly PodFacts[];
   /** Members that have not applied the current dynamic settings yet. */
   readonly unset: readonly string[];
-  /** A digest of the settings that a member reads only at startup. */
-  readonly restartRevision?: string;
+  readonly revisions?: Revisions;
   readonly ddl: DdlWait | null;
   readonly automatic: AutomaticPlan;
   readonly storage: FeaturePlan;
@@ -264,10 +264,10 @@ function planWork(
   const model = { ...sized, fromSnapshot: snapshots.members };
   const objects = planObjects(observation, model);
   const stop = planHibernation(observation, cluster, pods, objects.actions, ddl);
-  const { dynamicRevision, restartRevision } = clusterConfig(model);
+  const revisions: Revisions = clusterConfig(model);
   const wanted = {
     objects,
-    restartRevision,
+    revisions,
     oldCertificates: tls.outdated,
     oldAgents: upgrade.outdated ?? [],
   };
@@ -289,7 +289,7 @@ function planWork(
   // A pod that waits for the maintenance window still gets settings, and readers come and go.
   const stays = (pod: PodFacts): boolean =>
     isCurrent(pod, objects) || gated.deferred.includes(pod.name);
-  const unset = membersLackingSettings(observation, pods.filter(stays), dynamicRevision);
+  const unset = membersLackingSettings(observation, pods.filter(stays), revisions);
   // An upgrade of MySQL has updated the agents first.
   const isUpgrading =
     upgrade.status?.members === undefined &&
@@ -313,7 +313,7 @@ function planWork(
       ...secrets.actions,
       ...snapshots.withClaims(stop.actions),
       ...planVoters(observation, cluster, kept, isUpgrading, storage.voters),
-      ...configureActions(model, dynamicRevision, unset),
+      ...configureActions(model, unset),
       ...planFences(observation, kept),
       ...rolloutActions(observation, rollout),
     ],
@@ -322,40 +322,24 @@ function planWork(
     rollout,
     pods,
     unset,
-    restartRevision,
+    revisions,
     automatic,
     storage,
   };
 }
 
-function configureActions(
-  model: ClusterModel,
-  dynamicRevision: string,
-  unset: readonly string[],
-): readonly Action[] {
-  const request = {
-    revision: dynamicRevision,
-    config: dynamicConfig(model),
-    ha: haSettings(model),
-  };
+function configureActions(model: ClusterModel, unset: readonly string[]): readonly Action[] {
+  const request = configureRequest(model);
   return unset.map((member): Action => ({ do: 'configure', member, request }));
 }
 
 function membersLackingSettings(
   observation: Observation,
   pods: readonly PodFacts[],
-  revision: string,
+  revisions: Revisions,
 ): string[] {
   const running = pods.filter((pod) => !pod.isTerminating).map((pod) => pod.name);
-  return running.filter((name) => lacksSettings(observation, name, revision));
-}
-
-/** False while mysqld is starting, and for an agent that does not support dynamic settings. */
-function lacksSettings({ reports }: Observation, member: string, revision: string): boolean {
-  const report = reports.get(member) ?? null;
-  if (report === null || report.configRevision === undefined) return false;
-  const isStarting = report.mysql === null && report.mysqldPid !== null;
-  return !isStarting && report.configRevision !== revision;
+  return running.filter((name) => lacksSettings(observation.reports.get(name), revisions));
 }
 
 /**

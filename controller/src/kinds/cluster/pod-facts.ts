@@ -3,14 +3,14 @@ import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from './observation.ts';
 import { EXPORTER_CONTAINER } from './resources/exporter.ts';
-import { MYSQL_CONTAINER, REVISION_ANNOTATION } from './resources/pod-template.ts';
+import { type Annotations, MYSQL_CONTAINER } from './resources/pod-template.ts';
 
 /** The properties of a member's pod that a rollout depends on. */
 export interface PodFacts {
   readonly name: string;
   readonly uid: string;
-  /** The revision of its template. Empty if it was not created from ours. */
-  readonly revision: string;
+  /** They have the revisions of its template, unless it was not created from ours. */
+  readonly annotations: Annotations;
   readonly isTerminating: boolean;
   /** It is scheduled on a node. */
   readonly isPlaced: boolean;
@@ -57,7 +57,7 @@ function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
   return {
     name: metadata.name,
     uid: metadata.uid,
-    revision: metadata.annotations?.[REVISION_ANNOTATION] ?? '',
+    annotations: metadata.annotations ?? {},
     isTerminating: metadata.deletionTimestamp !== undefined,
     isPlaced: Boolean(recordOf(pod['spec'])['nodeName']) || mysql !== undefined,
     isRunning: recordOf(mysql?.['state'])['running'] !== undefined,

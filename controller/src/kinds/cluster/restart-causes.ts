@@ -5,6 +5,8 @@ import type { Observation } from './observation.ts';
 import { isAskedToRestart } from './operations/plan.ts';
 import type { ObjectsPlan } from './plan-objects.ts';
 import type { PodFacts, Restart } from './pod-facts.ts';
+import { matchesTemplate } from './resources/pod-template.ts';
+import { lacksRestart, type Revisions } from './revisions.ts';
 import { awaitsRolloutRestart } from './rollout-restart.ts';
 import { needsRemount } from './storage/expansion.ts';
 
@@ -20,7 +22,7 @@ export function restartsOf(
   observation: Observation,
   wanted: {
     readonly objects: ObjectsPlan;
-    readonly restartRevision: string;
+    readonly revisions: Revisions;
     /** Members whose agents cannot reload their renewed certificates. */
     readonly oldCertificates: readonly string[];
     readonly oldAgents: readonly string[];
@@ -28,7 +30,7 @@ export function restartsOf(
 ): readonly Restart[] {
   const isChanged = !isCurrent(pod, wanted.objects);
   // A new pod can have mounted a ConfigMap that is older than itself.
-  const read = observation.reports.get(pod.name)?.restartRevision ?? wanted.restartRevision;
+  const isStale = lacksRestart(observation.reports.get(pod.name), wanted.revisions);
   const isAsked =
     isAskedToRestart(observation.cluster, pod.uid) ||
     awaitsRolloutRestart(observation, pod.name) ||
@@ -40,7 +42,7 @@ export function restartsOf(
       waitsForWindow: false,
     },
     isChanged && { cause: 'because its configuration or image has changed', waitsForWindow: true },
-    read !== wanted.restartRevision && {
+    isStale && {
       cause: 'because it started with an outdated ConfigMap',
       waitsForWindow: true,
     },
@@ -57,7 +59,7 @@ export function isCurrent(pod: PodFacts, { voters, readers, cluster }: ObjectsPl
   const template = isReaderName(cluster, pod.name) ? readers : voters;
   if (template === null) return false;
   return (
-    pod.revision === template.revision ||
-    (pod.lacksImage !== true && template.isRespelled(pod.revision))
+    matchesTemplate(pod.annotations, template.annotations) ||
+    (pod.lacksImage !== true && template.isRespelled(pod.annotations))
   );
 }

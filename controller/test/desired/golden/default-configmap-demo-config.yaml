@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: edff17ffec19c975
+    radondb.com/applied: bd6c41000eb50622
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -63,11 +63,15 @@ data:
         "maxAgeMs": 2592000000
       },
       "durability": "standard",
-      "dynamicRevision": "6d4b7141337d9861",
       "mysql": {
         "version": "9.7",
         "config": {},
         "memoryBytes": null
       },
-      "restartRevision": "da3a4069eb37d7ef"
+      "dynamicRevision": "6d4b7141337d9861",
+      "restartRevision": "da3a4069eb37d7ef",
+      "online": {
+        "restartRevision": "da3a4069eb37d7ef",
+        "dynamicRevision": "6d4b7141337d9861"
+      }
     }

@@ -9,7 +9,8 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: aec4afab8c34fbd0
+    radondb.com/ignored-restart: ""
+    radondb.com/applied: 8c7a7b2631489609
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -40,6 +41,7 @@ spec:
         radondb.com/cluster: demo
       annotations:
         radondb.com/revision: d96caf782c29f8e0
+        radondb.com/static-revision: d96caf782c29f8e0
     spec:
       serviceAccountName: demo
       automountServiceAccountToken: true

@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 618304905e9db126
+    radondb.com/applied: 75cbf936e32fee45
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -80,7 +80,6 @@ data:
         "maxAgeMs": 2592000000
       },
       "durability": "strict",
-      "dynamicRevision": "edad3c723c2a1199",
       "mysql": {
         "version": "8.4",
         "config": {
@@ -90,5 +89,10 @@ data:
         },
         "memoryBytes": 8589934592
       },
-      "restartRevision": "60a751e01c6badf8"
+      "dynamicRevision": "edad3c723c2a1199",
+      "restartRevision": "60a751e01c6badf8",
+      "online": {
+        "restartRevision": "60a751e01c6badf8",
+        "dynamicRevision": "edad3c723c2a1199"
+      }
     }

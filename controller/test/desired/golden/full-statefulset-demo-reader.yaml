@@ -9,7 +9,8 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 1ddc8009590819a9
+    radondb.com/ignored-restart: ""
+    radondb.com/applied: 7793decc338262f8
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -44,6 +45,7 @@ spec:
       annotations:
         cluster-autoscaler/safe-to-evict: "false"
         radondb.com/revision: 4b6c9f665905e613
+        radondb.com/static-revision: 4b6c9f665905e613
     spec:
       serviceAccountName: demo
       automountServiceAccountToken: true

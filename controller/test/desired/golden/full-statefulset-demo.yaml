@@ -9,7 +9,8 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 08608e5edd34df12
+    radondb.com/ignored-restart: ""
+    radondb.com/applied: 7aac06003d7c7aac
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -42,6 +43,7 @@ spec:
       annotations:
         cluster-autoscaler/safe-to-evict: "false"
         radondb.com/revision: e513674f38d9d329
+        radondb.com/static-revision: e513674f38d9d329
     spec:
       serviceAccountName: demo
       automountServiceAccountToken: true

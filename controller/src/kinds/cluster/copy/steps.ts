@@ -18,6 +18,7 @@ import { hasStopped } from '../incarnation.ts';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 import { folderOf } from '../resources/stamp.ts';
+import { hasStartedWith } from '../revisions.ts';
 import { failedAgentConditions } from '../status/failed-agents.ts';
 import { storedStatus } from '../status/part.ts';
 import { chooseVolume, type Volumes } from './choose-volume.ts';
@@ -129,7 +130,7 @@ export function nextStep(input: StepInput, separation: Separation): Step {
   if (step === undefined) return stay;
   const reports = [...observation.reports.values()].filter((it) => it !== null);
   if (openPrimary(observation) !== null) {
-    const isApplied = reports.every((it) => it.restartRevision === config.restartRevision);
+    const isApplied = reports.every((it) => hasStartedWith(it, config));
     return isApplied ? { ...stay, separation: complete } : stay;
   }
   // The chosen volume has never opened, and the user names another one.

@@ -1,6 +1,7 @@
 /**
  * `spec.bootstrap.migrate`: the members do the work, and the controller keeps them informed. Pure.
  */
+
 import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
 import {
   type MigrationProblem,
@@ -14,6 +15,7 @@ import { type Action, EVENT_REASONS } from '../actions.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
+import { lacksRestart, type Revisions } from '../revisions.ts';
 import { withoutCutOver } from './settings.ts';
 
 const CUTTING_OVER_MS = 100;
@@ -44,17 +46,17 @@ const SOURCE_MISSING: MigrationProblem = {
 
 /**
  * @param cluster null while the spec is invalid or paused: the members then keep their settings
- * @param restartRevision of the server settings that the spec asks for
+ * @param revisions of the server settings that the spec asks for
  */
 export function planMigration(
   observation: Observation,
   cluster: CompleteMysqlCluster | null,
-  restartRevision?: string,
+  revisions?: Revisions,
 ): FeaturePlan {
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.migration;
   const reported = isMigrationOver(before) ? before : statusOf(observation, before);
   if (reported === undefined) return {};
-  const awaited = awaitedRestarts(observation, restartRevision);
+  const awaited = awaitedRestarts(observation, revisions);
   const status = withAwaited(reported, awaited);
   const fields = { migration: status };
   if (cluster === null) return { fields };
@@ -86,11 +88,11 @@ export function planMigration(
 /** The members whose restart a requested cutover waits for. The accounts depend on the settings. */
 function awaitedRestarts(
   { migration, reports }: Observation,
-  wanted: string | undefined,
+  wanted: Revisions | undefined,
 ): string[] {
   if (migration === undefined || 'reason' in migration || !migration.cutOver) return [];
   return [...reports]
-    .filter(([, report]) => wanted !== undefined && (report?.restartRevision ?? wanted) !== wanted)
+    .filter(([, report]) => wanted !== undefined && lacksRestart(report, wanted))
     .map(([name]) => name);
 }
 

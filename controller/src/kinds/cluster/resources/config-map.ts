@@ -9,8 +9,8 @@ import {
   PASSWORDS_ANNOTATION,
   readQuantity,
 } from '@radondb/api';
-import type { HaSettings } from '@radondb/api/agent-protocol';
-import { splitConfig } from '@radondb/api/my-cnf';
+import type { ConfigureRequest, HaSettings } from '@radondb/api/agent-protocol';
+import { splitConfig, splitConfigAsOldAgent } from '@radondb/api/my-cnf';
 import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { contentDigest } from '../../../content-digest.ts';
 import { INLINE_SQL_KEY } from './init-sql.ts';
@@ -42,10 +42,21 @@ export function configMap(model: ClusterModel): DesiredObject {
 }
 
 export function clusterConfig(model: ClusterModel): ClusterConfig {
-  return { ...withoutRevision(model), restartRevision: contentDigest(restartConfig(model)) };
+  const { revision, online } = configureRequest(model);
+  return {
+    ...withoutRevisions(model),
+    dynamicRevision: revision,
+    restartRevision: contentDigest(restartConfig(model, splitConfigAsOldAgent)),
+    online: {
+      restartRevision: contentDigest(restartConfig(model, splitConfig)),
+      dynamicRevision: online.revision,
+    },
+  };
 }
 
-function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevision'> {
+function withoutRevisions(
+  model: ClusterModel,
+): Omit<ClusterConfig, 'restartRevision' | 'dynamicRevision' | 'online'> {
   const { readers, home, serviceAccountUid, separation } = model;
   const replaces = separation?.replaces && separation.formerIds[0];
   return {
@@ -73,7 +84,6 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     ...(model.sites && { sites: siteSettings(model.sites, model) }),
     ...(model.migrates && { migrates: true }),
     ...(model.fromSnapshot?.length ? { fromSnapshot: model.fromSnapshot } : {}),
-    dynamicRevision: contentDigest({ config: dynamicConfig(model), ha: haSettings(model) }),
     mysql: {
       version: model.mysql.version,
       config: model.mysql.config,
@@ -91,7 +101,7 @@ function memoryOf(model: ClusterModel, resources: ContainerResources): number | 
  * Settings that agents apply without a restart. They must also reach a cluster that has no primary,
  * where a rollout would wait.
  */
-export function haSettings(model: ClusterModel): HaSettings {
+function haSettings(model: ClusterModel): HaSettings {
   const { failover, maxLagMs, flowControl, binlogRetention, logs, election, autoscale } = model;
   return {
     failover,
@@ -115,16 +125,21 @@ export function haSettings(model: ClusterModel): HaSettings {
   };
 }
 
-/** The settings that a running mysqld takes without a restart. */
-export function dynamicConfig(model: ClusterModel): ClusterConfig['mysql']['config'] {
-  return splitConfig(model.mysql.config).dynamic;
+/** The settings that a member applies without a restart, for agents of any version. */
+export function configureRequest(model: ClusterModel): Required<ConfigureRequest> {
+  const ha = haSettings(model);
+  const partOf = (split: typeof splitConfig) => {
+    const config = split(model.mysql.config).dynamic;
+    return { revision: contentDigest({ config, ha }), config };
+  };
+  return { ...partOf(splitConfigAsOldAgent), online: partOf(splitConfig), ha };
 }
 
 /**
  * The part of the configuration whose change requires a restart. Members learn of membership
  * changes from their peers, and a reader's memory is already in its pod template.
  */
-export function restartConfig(model: ClusterModel): unknown {
+export function restartConfig(model: ClusterModel, split: typeof splitConfig): unknown {
   const {
     bootstrap: _b,
     defaultsVersion: _v,
@@ -134,7 +149,6 @@ export function restartConfig(model: ClusterModel): unknown {
     separation: _separation,
     members: _m,
     readers: _r,
-    dynamicRevision: _d,
     failover: _f,
     maxLagMs: _l,
     flowControl: _w,
@@ -158,6 +172,6 @@ export function restartConfig(model: ClusterModel): unknown {
     fromSnapshot: _fromSnapshot,
     mysql,
     ...rest
-  } = withoutRevision(model);
-  return { ...rest, mysql: { ...mysql, config: splitConfig(mysql.config).restart } };
+  } = withoutRevisions(model);
+  return { ...rest, mysql: { ...mysql, config: split(mysql.config).restart } };
 }

@@ -10,6 +10,7 @@ import {
   statefulSetName,
   tlsSecretName,
 } from '@radondb/api';
+import { splitConfig, splitConfigAsOldAgent } from '@radondb/api/my-cnf';
 import { storeLabels } from '@radondb/api/v1';
 import { contentDigest } from '../../../content-digest.ts';
 import { restartConfig } from './config-map.ts';
@@ -31,6 +32,11 @@ import { storeAccess } from './store-access.ts';
  * A digest of the settings that a pod was created with. The rollout restarts pods with an old one.
  */
 export const REVISION_ANNOTATION = 'radondb.com/revision';
+/**
+ * The same without the variables that only agents after 0.4.0 apply online. A pod is current if
+ * either digest matches, so the pods of earlier releases, which lack this one, stay current.
+ */
+export const STATIC_REVISION_ANNOTATION = 'radondb.com/static-revision';
 export const MYSQL_CONTAINER = 'mysql';
 
 /** The time for a primary to switch over, and then for mysqld to flush its buffer pool. */
@@ -56,8 +62,8 @@ export const RESTRICTED = {
 };
 
 /**
- * The voters' pods. The annotation changes whenever a running member would have to restart, and
- * only then.
+ * The voters' pods. The static revision changes whenever a running member would have to restart,
+ * and only then.
  */
 export function podTemplate(model: ClusterModel) {
   return templateOf(model, { resources: model.resources, selector: lastingVoters(model) });
@@ -77,6 +83,8 @@ export function readerTemplate(model: ClusterModel, resources: ContainerResource
   const labels = { [READER_LABEL]: 'true' };
   return templateOf(model, { resources, selector: readerSelector(model), labels });
 }
+
+export type Annotations = Readonly<Record<string, unknown>>;
 
 interface Part {
   readonly resources: ContainerResources;
@@ -98,26 +106,32 @@ function templateOf(model: ClusterModel, part: Part) {
     ...model.pod.annotations,
     ...(model.restart === '' ? {} : { [RESTART_ANNOTATION]: model.restart }),
   };
-  const revision = contentDigest({
-    // Only the user's settings count, not how this release builds a pod from them. An operator
-    // upgrade must restart no database (ADR 50).
-    asked: { image: model.mysql.image, resources: part.resources, pod: model.pod },
-    labels,
-    annotations,
-    config: restartConfig(model),
-    secrets: model.secrets,
-    // Workload identity is injected only when a pod is created.
-    ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
-    ...(model.exporter && { exporter: model.exporter }),
-    // An inline script is updated in the running pods.
-    ...(model.initSql && { initSql: { ...model.initSql, sql: undefined } }),
-    ...(otherClaim(model) && { sourceClaim: model.sourceClaim }),
-    ...(model.sites && { link: model.sites.secretName }),
-  });
+  const digestOf = (split: typeof splitConfig): string =>
+    contentDigest({
+      // Only the user's settings count, not how this release builds a pod from them. An operator
+      // upgrade must restart no database (ADR 50).
+      asked: { image: model.mysql.image, resources: part.resources, pod: model.pod },
+      labels,
+      annotations,
+      config: restartConfig(model, split),
+      secrets: model.secrets,
+      // Workload identity is injected only when a pod is created.
+      ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
+      ...(model.exporter && { exporter: model.exporter }),
+      // An inline script is updated in the running pods.
+      ...(model.initSql && { initSql: { ...model.initSql, sql: undefined } }),
+      ...(otherClaim(model) && { sourceClaim: model.sourceClaim }),
+      ...(model.sites && { link: model.sites.secretName }),
+    });
   return {
     metadata: {
       labels: { ...mesh.labels, ...labels },
-      annotations: { ...mesh.annotations, ...annotations, [REVISION_ANNOTATION]: revision },
+      annotations: {
+        ...mesh.annotations,
+        ...annotations,
+        [REVISION_ANNOTATION]: digestOf(splitConfigAsOldAgent),
+        [STATIC_REVISION_ANNOTATION]: digestOf(splitConfig),
+      },
     },
     spec,
   };
@@ -125,6 +139,13 @@ function templateOf(model: ClusterModel, part: Part) {
 
 export function revisionOf({ metadata }: ReturnType<typeof podTemplate>): string {
   return metadata.annotations[REVISION_ANNOTATION] ?? '';
+}
+
+/** Whether a pod with these annotations needs no restart to match a template with those. */
+export function matchesTemplate(pod: Annotations, template: Annotations): boolean {
+  return [REVISION_ANNOTATION, STATIC_REVISION_ANNOTATION].some(
+    (key) => pod[key] !== undefined && pod[key] === template[key],
+  );
 }
 
 function podSpec(model: ClusterModel, { resources, selector }: Part) {

@@ -7,6 +7,7 @@ import { seriesDiffer } from '@radondb/api';
 import type { UpgradeStatus } from '@radondb/api/v1';
 import { readConfig } from '../kept.ts';
 import { openPrimary } from '../open-primary.ts';
+import { hasStartedWith } from '../revisions.ts';
 import type { UpgradeContext } from './context.ts';
 import { seriesOfMember } from './facts.ts';
 
@@ -20,7 +21,8 @@ export function planCloning(context: UpgradeContext): Pick<UpgradeStatus, 'cloni
   const { member, version } = cloning;
   const report = observation.reports.get(member) ?? null;
   const isRestarted = seriesOfMember(report) === version;
-  if (isRestarted && report?.restartRevision === readConfig(observation)?.restartRevision) {
+  const config = readConfig(observation);
+  if (isRestarted && config !== null && hasStartedWith(report, config)) {
     // Only a clone on the old series is recorded, because a second one stops the upgrade.
     const isCrashRecovery = report?.findings.some((it) => it.type === 'UncleanShutdown');
     return version === status.from && !isCrashRecovery

@@ -12,7 +12,7 @@ import { objectKey } from '@radondb/kube/clusters';
 import type { Kept } from '../kept.ts';
 import { nonTerminatingNames, type Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
-import { MYSQL_CONTAINER, REVISION_ANNOTATION } from '../resources/pod-template.ts';
+import { type Annotations, MYSQL_CONTAINER, matchesTemplate } from '../resources/pod-template.ts';
 import { storedStatus } from '../status/part.ts';
 import { isUnstarted } from './retained.ts';
 
@@ -62,7 +62,7 @@ export function isMadeWith(seen: Objects, member: string, image: string): boolea
   const template = templateOf(seen, set);
   const pod = seen.objects.get(objectKey('Pod', member));
   return (
-    pod !== undefined && imageIn(template) === image && revisionIn(pod) === revisionIn(template)
+    imageIn(template) === image && matchesTemplate(annotationsOf(pod), annotationsOf(template))
   );
 }
 
@@ -83,8 +83,8 @@ export function imageIn(pod: unknown): string | undefined {
   return typeof image === 'string' ? image : undefined;
 }
 
-function revisionIn(pod: unknown): unknown {
-  return recordOf(recordOf(recordOf(pod)['metadata'])['annotations'])[REVISION_ANNOTATION];
+function annotationsOf(pod: unknown): Annotations {
+  return recordOf(recordOf(recordOf(pod)['metadata'])['annotations']);
 }
 
 function mysqlAmong(containers: unknown): Readonly<Record<string, unknown>> {
