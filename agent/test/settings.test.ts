@@ -120,7 +120,10 @@ suite('settings at a start', () => {
     assert.equal(settings.restartRevision, 's1');
     await settings.apply({ revision: 'r2', config: {} }, set);
     assert.deepEqual([why(), settings.restartRevision], ['', '']);
-    await settings.apply({ revision: 'r2', config: {}, online: { revision: 'o', config: {} } }, set);
+    await settings.apply(
+      { revision: 'r2', config: {}, online: { revision: 'o', config: {} } },
+      set,
+    );
     assert.equal(settings.online.restartRevision, '');
   });
 });

@@ -6283,7 +6283,7 @@ spec:
                       id:
                         type: string
                         maxLength: 63
-                        description: Request ID from the annotation, schedule/TIME for a scheduled comparison, or degrade/TIME for a recovery started by quorumLossPolicy.
+                        description: Request ID from the annotation, schedule/TIME for a scheduled comparison, statefulset/TIME or reader-statefulset/TIME for kubectl rollout restart, or degrade/TIME for a recovery started by quorumLossPolicy.
                       state:
                         enum:
                           - Running

@@ -16,6 +16,7 @@ import {
 import { fillKinds, renderYaml } from './generated/kinds.ts';
 import { buildFolder, renderDocuments } from './generated/kustomize.ts';
 import { renderRootPackage } from './generated/root-package.ts';
+import { renderSettingsReference } from './generated/settings-reference.ts';
 import { versionGenerators } from './generated/version.ts';
 import { renderDockerfile } from './images/dockerfile.ts';
 import { monitoringGenerators } from './monitoring/generators.ts';
@@ -129,6 +130,7 @@ const measurements: readonly Generator[] = [
 export const GENERATORS: readonly Generator[] = [
   dockerfile,
   { output: 'docs/reference/api.md', produce: async () => renderApiReference(KINDS) },
+  { output: 'docs/reference/settings.md', produce: async () => renderSettingsReference() },
   ...measurements,
   argo,
   ...definitions,

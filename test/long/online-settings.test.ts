@@ -35,12 +35,13 @@ const SAMPLES: Config = {
   connection_memory_limit: '64m',
   delay_key_write: false,
   explain_format: 'json',
-  external_table_secondary_storage_engine: 'rapid',
-  external_table_storage_engine: 'InnoDB',
   ft_boolean_syntax: '+ -><()~*:""&!',
   global_connection_memory_limit: '1G',
+  // Otherwise InnoDB keeps changing innodb_thread_sleep_delay.
+  innodb_adaptive_max_sleep_delay: 0,
   innodb_change_buffering: 1,
   innodb_default_row_format: 'COMPACT',
+  innodb_fsync_threshold: '1M',
   innodb_io_capacity: '30k',
   innodb_max_dirty_pages_pct: 7.5,
   innodb_segment_reserve_factor: '20.25',
@@ -78,7 +79,7 @@ function sampleOf(name: string, variable: Variable, index: number) {
   if (KNOWN_VARIABLES.get(name) === 'boolean') return opposite(variable, index);
   const value = BigInt(variable.value);
   const other = value > 2n ** 31n ? 2n ** 30n : value * 2n + 1n;
-  if (other > variable.most) return Number(value - 1n);
+  if (other > variable.most) return Number(value > variable.least ? value - 1n : value + 1n);
   return other > 4_096n ? `${other / 1_024n}K` : Number(other);
 }
 
@@ -187,6 +188,25 @@ for (const series of ['9.7', '8.4'] as const) {
       await restartWith({});
     });
 
+    it('an odd value that is accepted online does not prevent the next start', async () => {
+      const names = Object.keys(
+        splitConfigAsOldAgent(Object.fromEntries(online.map((it) => [it, 1]))).restart,
+      );
+      for (const value of ['1', '-1', '', '18446744073709551615']) {
+        const accepted: Record<string, string> = {};
+        for (const name of names) {
+          if (checkConfig({ [name]: value }, series).length > 0) continue;
+          await set({}, { [name]: value }).then(
+            () => Object.assign(accepted, { [name]: value }),
+            (error) => assert.equal(error.code, 'MYSQL_STATEMENT'),
+          );
+        }
+        assert.notDeepEqual(accepted, {});
+        await restartWith(accepted);
+      }
+      await restartWith({});
+    });
+
     it('no extreme value stops the agent, an acknowledged commit, or the next start', async () => {
       const [primary, replica] = await sandbox.cluster(['primary', 'replica']);
       const { user, password } = sandbox.credentials.agent;
@@ -202,29 +222,22 @@ for (const series of ['9.7', '8.4'] as const) {
         const config = splitConfigAsOldAgent(Object.fromEntries(extremes)).restart;
         for (const it of [primary, replica]) await set({}, config, it);
 
-        // New sessions get the new values: those of the agents, the applier and the dump thread.
-        for (const { server } of [primary, replica]) {
-          const own = await server.sql.rows(
-            'test',
-            `SELECT ID AS id FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() AND USER <> 'system user' AND COMMAND <> 'Daemon'`,
-          );
-          for (const it of own) await server.sql.execute('test', `KILL ${it.id}`).catch(() => {});
-          await server.sql.execute('test', 'KILL CONNECTION_ID()').catch(() => {});
-        }
-        await replica.server.sql.execute('test', 'STOP REPLICA');
-        await replica.server.sql.follow(primary.source, { acknowledge: true });
+        // Only new sessions get the new values: the agents', the applier and the dump thread.
+        const [source, follower] = [primary.again().sql, replica.again().sql];
+        await follower.execute('test', 'STOP REPLICA');
+        await follower.follow(primary.source, { acknowledge: true });
         const writer = await primary.client(user, password);
         await writer.query(`INSERT INTO shop.big VALUES (${id}, REPEAT('x', 20000000))`);
         await writer.query('COMMIT AND NO CHAIN');
-        await primary.server.sql.barrier(2 + id, WAIT_MS);
+        await source.barrier(2 + id, WAIT_MS);
         const hasRow = async () =>
-          (await replica.server.sql.rows('test', `SELECT id FROM shop.big WHERE id = ${id}`)).length;
+          (await follower.rows('test', `SELECT id FROM shop.big WHERE id = ${id}`)).length;
         await eventually('the replica has the row', hasRow, WAIT_MS);
-        for (const { server } of [primary, replica]) await server.sql.observe();
-        await primary.server.sql.shut(WAIT_MS);
-        assert.ok(await primary.server.sql.denyWrites(WAIT_MS));
-        await primary.server.sql.allowWrites();
-        await primary.server.sql.open();
+        for (const sql of [source, follower]) await sql.observe();
+        await source.shut(WAIT_MS);
+        assert.ok(await source.denyWrites(WAIT_MS));
+        await source.allowWrites();
+        await source.open();
         for (const it of [primary, replica]) await set(config, {}, it);
 
         await restartWith(config);

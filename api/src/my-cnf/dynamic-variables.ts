@@ -53,8 +53,23 @@ export type SettingLiteral =
   | { readonly kind: 'number'; readonly text: string }
   | { readonly kind: 'text'; readonly text: string };
 
-/** SET GLOBAL changes only the flags that it names, while my.cnf starts from the defaults. */
+/**
+ * SET GLOBAL changes only the flags that it names, while my.cnf starts from the defaults. It also
+ * accepts a number, with which mysqld would not start.
+ */
 const FLAG_SETS = ['optimizer_switch', 'optimizer_trace', 'optimizer_trace_features'];
+
+/**
+ * SET GLOBAL would reduce a number that overflows these, but mysqld would not start with it. As a
+ * text, it is rejected online too.
+ */
+const SIGNED = [
+  'innodb_fill_factor',
+  'optimizer_trace_limit',
+  'optimizer_trace_offset',
+  'regexp_stack_limit',
+  'regexp_time_limit',
+];
 
 /**
  * Converts a value that has passed `checkConfig`. SET GLOBAL accepts no suffixes, as in 64M, and
@@ -64,11 +79,13 @@ export function settingLiteral(name: string, value: ConfigValue): SettingLiteral
   const text = configText(value);
   const type = KNOWN_VARIABLES.get(name);
   const integer = type === 'integer' ? wholeNumber(text) : undefined;
-  if (integer !== undefined) return { kind: 'number', text: String(integer) };
+  if (integer !== undefined) {
+    const isTooLarge = integer >= 2n ** 63n && SIGNED.includes(name);
+    return { kind: isTooLarge ? 'text' : 'number', text: String(integer) };
+  }
   if (type === 'boolean' && /^(true|1)$/i.test(text)) return { kind: 'text', text: 'ON' };
   if (type === 'boolean' && /^(false|0)$/i.test(text)) return { kind: 'text', text: 'OFF' };
-  if (/^\d{1,20}(\.\d{1,20})?$/.test(text)) return { kind: 'number', text };
   if (FLAG_SETS.includes(name) && !/(^|,)default(,|$)/i.test(text))
     return { kind: 'text', text: text === '' ? 'default' : `default,${text}` };
-  return { kind: 'text', text };
+  return { kind: /^\d{1,20}(\.\d{1,20})?$/.test(text) ? 'number' : 'text', text };
 }

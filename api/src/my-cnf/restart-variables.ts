@@ -73,10 +73,11 @@ const GROUPS: readonly (readonly [string, string])[] = [
      tablespace_definition_cache`,
   ],
   [
-    'It has another name or meaning in SET GLOBAL than in my.cnf.',
-    `default_time_zone innodb_buffer_pool_dump_now innodb_buffer_pool_load_abort
-     innodb_buffer_pool_load_now innodb_ft_aux_table innodb_ft_server_stopword_table
-     innodb_monitor_disable innodb_monitor_enable innodb_monitor_reset innodb_monitor_reset_all`,
+    'SET GLOBAL gives it another name, meaning or check than my.cnf does.',
+    `default_time_zone external_table_secondary_storage_engine external_table_storage_engine
+     innodb_buffer_pool_dump_now innodb_buffer_pool_load_abort innodb_buffer_pool_load_now
+     innodb_ft_aux_table innodb_ft_server_stopword_table innodb_monitor_disable
+     innodb_monitor_enable innodb_monitor_reset innodb_monitor_reset_all`,
   ],
 ];
 

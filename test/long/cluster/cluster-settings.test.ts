@@ -130,7 +130,10 @@ describe('server settings', { skip }, () => {
 
   it('starts a new pod with the last good settings when mysqld rejects the new ones', async () => {
     await configure({ replica_type_conversions: 'NO_SUCH' });
-    assert.match(await condition('Stalled', 'SettingsRejected'), /NO_SUCH.*replica_type_conversions/);
+    assert.match(
+      await condition('Stalled', 'SettingsRejected'),
+      /NO_SUCH.*replica_type_conversions/,
+    );
     await demo.whole();
     await restarted((await demo.status()).primary, async ({ dataDir }) => {
       const { primary } = await demo.status();

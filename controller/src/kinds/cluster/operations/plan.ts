@@ -41,7 +41,11 @@ export function planOperations(input: OperationsInput, due?: OperationStatus): O
   const annotated = OPERATIONS.flatMap(
     (name) => readRequest(name, input.cluster.metadata.annotations) ?? [],
   );
-  const requests = [...annotated, ...(input.rolloutRestarts ?? []), ...scheduledVerify(input, before)];
+  const requests = [
+    ...annotated,
+    ...(input.rolloutRestarts ?? []),
+    ...scheduledVerify(input, before),
+  ];
   const valid = requests.flatMap((it) => ('problem' in it ? [] : [it]));
   const polled = before.map((it) => (isRunning(it) ? poll(it, valid, input) : it));
   const started: OperationStatus[] = [];

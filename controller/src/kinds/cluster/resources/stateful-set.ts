@@ -1,6 +1,12 @@
 import { DATA_VOLUME, membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
 import { STATEFUL_SETS } from '@radondb/kube/resources';
-import { claimLabels, IGNORED_RESTART_ANNOTATION, memberSelector, objectOf, readerSelector } from './metadata.ts';
+import {
+  claimLabels,
+  IGNORED_RESTART_ANNOTATION,
+  memberSelector,
+  objectOf,
+  readerSelector,
+} from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { podTemplate, readerTemplate } from './pod-template.ts';
 import { DECLARED_CLASS } from './volume-claim.ts';
