@@ -21,7 +21,7 @@ const objectsOf = (model) =>
   );
 /** The actions that turn the objects of one model into those of another. */
 const actionsBetween = (before, after) => {
-  const cluster = { metadata: { uid: before.uid } };
+  const cluster = { metadata: { name: before.name, uid: before.uid } };
   return planObjects({ cluster, objects: objectsOf(before) }, after).actions.map(
     (it) => `${it.do} ${it.name ?? it.desired.object.metadata.name}`,
   );

@@ -329,8 +329,7 @@ function planWork(
 }
 
 function configureActions(model: ClusterModel, unset: readonly string[]): readonly Action[] {
-  const request = configureRequest(model);
-  return unset.map((member): Action => ({ do: 'configure', member, request }));
+  return unset.map((member) => ({ do: 'configure', member, request: configureRequest(model) }));
 }
 
 function membersLackingSettings(
