@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tick } from '@radondb/runtime';
 import { HistoryFiles, historyFolder } from '../history/files.ts';
-import { Recorder, SAMPLE_MS } from '../history/recorder.ts';
+import { Recorder, SAMPLE_MS } from './history-recorder.ts';
 import { HistoryWriter } from '../history/writer.ts';
 import type { BackgroundTask } from './task.ts';
 
