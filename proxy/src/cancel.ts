@@ -5,57 +5,28 @@
  * asking the members. mysqld still checks the privileges.
  */
 import { connect } from 'node:net';
-import type { LocateSessionAnswer } from '@radondb/api/agent-protocol';
 import { RELAY_PORT } from '@radondb/api/proxy';
-import type { Backend, ProxyKind } from './backend.ts';
+import type { Backend } from './backend.ts';
+import { type Holder, type Killer, type Located, targetOf } from './kill-target.ts';
 import { query } from './protocol/commands.ts';
 import { Refusal } from './protocol/refusal.ts';
 import type { Kill } from './protocol/traits.ts';
 import { quit, withDeadline } from './protocol/wire.ts';
-import { logInAs, type Session } from './session.ts';
+import { logInAs, readerId, type Session } from './session.ts';
 import { literal } from './session-settings.ts';
-import type { Termination } from './termination.ts';
-
-/** What each member has answered. Null if it did not. */
-export type Located = ReadonlyMap<string, LocateSessionAnswer['sessions'] | null>;
-
-interface Target {
-  readonly member: string;
-  readonly id: number;
-}
+import type { SessionFinder } from './termination.ts';
 
 const ER_NO_SUCH_THREAD = 1094;
 const MESSAGE_CHARACTERS = 128;
 const KILL_MS = 2_000;
 
-/**
- * @param asked the ID in the statement, and the member that the killer is connected to
- * @returns the connection to kill, or why there is none for certain
- */
-export function targetOf(
-  asked: Target,
-  user: string | null,
-  located: Located,
-  kind: ProxyKind,
-): Target | string {
-  const all = [...located].flatMap(([member, found]) =>
-    (found ?? []).map((session) => ({ member, ...session })),
-  );
-  const [named, ...more] = all.filter(({ isAlias }) => isAlias);
-  if (named !== undefined)
-    return more.length === 0 ? { member: named.member, id: named.id } : 'several sessions have it';
-  const [silent] = [...located].find(([, found]) => found === null) ?? [];
-  if (silent !== undefined) return `${silent} does not answer`;
-  // The ID is from CONNECTION_ID() or a process list, perhaps on another member or before a move.
-  if (kind === 'replicas') {
-    const [own, ...rivals] = all.filter((it) => it.user === user);
-    if (own === undefined) return 'no session of this account has it';
-    if (rivals.length > 0) return 'several sessions of this account have or had it';
-    return { member: own.member, id: own.id };
-  }
-  const others = all.filter(({ member, id }) => member !== asked.member || id !== asked.id);
-  const isAmbiguous = others.some((it) => user === null || it.user === user);
-  return isAmbiguous ? 'a session of this account has or had it on another server' : asked;
+/** Without aliases, an ID on the write port that cannot be read has the meaning that MySQL gives it. */
+export function needsRedirect({ id }: Kill, session: Session): boolean {
+  return id !== null || !isPlainWriter(session);
+}
+
+function isPlainWriter({ kind, terminated }: Session): boolean {
+  return kind === 'primary' && terminated === undefined;
 }
 
 /**
@@ -64,25 +35,31 @@ export function targetOf(
  */
 export async function redirectKill(
   { scope, id }: Kill,
-  killer: {
+  killer: Pick<Killer, 'member' | 'role'> & {
     readonly session: Session;
-    readonly member: string;
-    readonly kind: ProxyKind;
     /** Whether a session that is on no server has had this ID. */
     readonly isMoving: (id: number) => boolean;
   },
   members: ReadonlyMap<string, Backend | null>,
-  termination: Termination,
+  finder: SessionFinder,
 ): Promise<string> {
   if (id === null)
     return signalSql(
       ER_NO_SUCH_THREAD,
       'Through the proxy, KILL must be a single statement with a literal ID',
     );
-  const { session, member, kind } = killer;
+  const { session, member, role } = killer;
+  const { kind, listedOn } = session;
   const wasMoving = killer.isMoving(id);
-  const located = await locate(id, [...members.keys()], termination);
-  const target = targetOf({ member, id }, session.conversation.handshake.user, located, kind);
+  // Without aliases, a driver's cancel has a server's ID, and a silent replica must not block it.
+  const asked = [...new Set([member, ...(isPlainWriter(session) ? [] : members.keys())])];
+  const located = await locate(asked, async (it) => {
+    const { sessions } = await finder.locate(it, id);
+    if (kind === 'primary' || sessions.some(({ isAlias }) => isAlias)) return sessions;
+    return await allHolders(finder, it, id, sessions, it === member ? session.ids.slice(-1) : []);
+  });
+  const { user } = session.conversation.handshake;
+  const target = targetOf(id, { member, role, kind, user, listedOn }, located);
   const refuse = (why: string): string =>
     signalSql(ER_NO_SUCH_THREAD, `Cannot kill ID ${id} through the proxy: ${why}`);
   if (wasMoving || killer.isMoving(id)) return refuse('its session is moving; try again');
@@ -103,19 +80,42 @@ export async function redirectKill(
 
 /** An alias is random, so its first match is final, and a silent member does not delay the KILL. */
 function locate(
-  id: number,
   members: readonly string[],
-  termination: Termination,
+  holdersOn: (member: string) => Promise<readonly Holder[] | null>,
 ): Promise<Located> {
-  const located = new Map<string, LocateSessionAnswer['sessions'] | null>();
+  const located = new Map<string, readonly Holder[] | null>();
   return new Promise((resolve) => {
     const ask = async (member: string): Promise<void> => {
-      const answer = await termination.locate(member, id).catch(() => null);
-      located.set(member, answer?.sessions ?? null);
-      if (answer?.sessions.some(({ isAlias }) => isAlias)) resolve(located);
+      const holders = await holdersOn(member).catch(() => null);
+      located.set(member, holders);
+      if (holders?.some(({ isAlias }) => isAlias)) resolve(located);
     };
     void Promise.all(members.map(ask)).then(() => resolve(located));
   });
+}
+
+/**
+ * Tells readers from writers, and adds a session whose IDs no proxy has recorded. It uses only
+ * requests that earlier agents understand, because the proxy is upgraded before them.
+ * @param known IDs that exist. If the server does not show them, it could hide a holder too.
+ */
+async function allHolders(
+  finder: SessionFinder,
+  member: string,
+  id: number,
+  recorded: readonly Holder[],
+  known: readonly number[],
+): Promise<readonly Holder[] | null> {
+  const [readers, present] = await Promise.all([
+    recorded.length === 0 ? { sessions: [] } : finder.locate(member, readerId(id)),
+    finder.inspect(member, [id, ...known]),
+  ]);
+  const has = (sessions: readonly { readonly id: number }[], wanted: number): boolean =>
+    sessions.some((it) => it.id === wanted);
+  if (!known.every((it) => has(present.sessions, it))) return null;
+  const holders = recorded.map((it) => ({ ...it, isReader: has(readers.sessions, it.id) }));
+  const isUnrecorded = has(present.sessions, id) && !has(recorded, id);
+  return isUnrecorded ? [...holders, { id, user: null, isAlias: false }] : holders;
 }
 
 async function runOn(

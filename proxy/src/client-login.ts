@@ -5,7 +5,6 @@
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { SecureVersion } from 'node:tls';
-import type { Conversation } from './protocol/conversation.ts';
 import {
   CLIENT_COMPRESS,
   CLIENT_PLUGIN_AUTH,
@@ -54,10 +53,14 @@ export class ClientLogin {
    * @param greeting as the server sent it
    * @throws Refusal, RangeError for a malformed packet, or the error of the connection
    */
-  async run(greeting: Buffer, conversation: Conversation, by: Termination): Promise<Session> {
+  async run(
+    greeting: Buffer,
+    { conversation, kind }: Pick<Session, 'conversation' | 'kind'>,
+    by: Termination,
+  ): Promise<Session> {
     const { connectionId, nonce } = readGreeting(greeting);
     const alias = randomInt(...ALIASES);
-    const session = { conversation, ids: [connectionId], terminated: { by, alias } };
+    const session = { conversation, kind, ids: [connectionId], terminated: { by, alias } };
     const offer = alteredGreeting(greeting, UNREADABLE_CAPABILITIES, alias);
     conversation.handshake.fromServer(offer);
     const first = await this.#ask(offer, LOGIN_BYTES);

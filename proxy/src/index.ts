@@ -9,5 +9,5 @@ export * from './route-feed.ts';
 export * from './route-table.ts';
 export * from './seeker.ts';
 export * from './session-sql.ts';
-export type { Termination } from './termination.ts';
+export type { SessionFinder, Termination } from './termination.ts';
 export * from './unreachable-clients.ts';

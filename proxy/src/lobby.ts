@@ -138,13 +138,15 @@ export class Lobby {
   }
 
   #passThrough(client: Socket): void {
-    const { accounts } = this.#options;
+    const { accounts, kind } = this.#options;
     const seeker = new Seeker({
       ...this.#seekerOptions(client),
       found: (backend, socket) => {
         this.#waiters.delete(client);
         const isFollowed = accounts !== undefined && backend.role === 'primary';
-        const session = isFollowed ? { conversation: this.#conversationOf(client), ids: [] } : null;
+        const session = isFollowed
+          ? { conversation: this.#conversationOf(client), kind, ids: [] }
+          : null;
         this.#host.join(client, { backend, socket }, session);
       },
       gaveUp: (last) => this.#refuseBeforeGreeting(client, last === null ? null : new Error(last)),
@@ -205,7 +207,7 @@ export class Lobby {
     plain.once('close', () => clearTimeout(timer));
     this.#waiters.set(plain, { dispose: () => reset(login.client) });
     const session = await login
-      .run(greeting, conversation, by)
+      .run(greeting, { conversation, kind: this.#options.kind }, by)
       .catch((error: unknown) =>
         error instanceof Refusal ? error : new Refusal(ERRORS.badHandshake, 'Bad handshake'),
       );

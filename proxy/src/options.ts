@@ -4,7 +4,7 @@ import type { Disconnections } from './disconnections.ts';
 import type { HostSource } from './host-restrictions.ts';
 import type { KnownAccounts } from './known-accounts.ts';
 import type { RouteSource } from './route-table.ts';
-import type { Termination } from './termination.ts';
+import type { SessionFinder, Termination } from './termination.ts';
 
 export interface ProxyOptions {
   /** Port 0 selects a free port. */
@@ -22,6 +22,8 @@ export interface ProxyOptions {
   readonly accounts?: KnownAccounts;
   /** Asked for each new connection. Absent or null: TLS passes through. */
   readonly termination?: () => Termination | null;
+  /** Without `termination`: checks the KILL of an unencrypted session on the primary. */
+  readonly sessions?: SessionFinder;
   /** Needed unless all clients and servers have loopback addresses. */
   readonly hosts?: HostSource;
   /** Milliseconds that a session waits for the next primary in a switchover. */

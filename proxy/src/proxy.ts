@@ -278,8 +278,8 @@ class RoutedProxy implements TcpProxy {
     isMoved: boolean,
   ): Link {
     const { client, server } = options;
-    const { kind } = this.#options;
     const by = session.terminated?.by;
+    const finder = by ?? this.#options.sessions;
     const inspector = (requireWanted: () => void): Inspect | null =>
       by
         ? async (id) => {
@@ -295,6 +295,7 @@ class RoutedProxy implements TcpProxy {
     const link: SessionLink = new SessionLink({
       ...options,
       session,
+      member,
       isMoved,
       unlockMs: by ? UNLOCK_MS[role] : 0,
       capture: async (requireWanted) =>
@@ -306,9 +307,14 @@ class RoutedProxy implements TcpProxy {
               inspector(requireWanted),
               () => this.#lobby.freeVariableBytes,
             ).finally(() => this.#captures.delete(client)),
-      redirect: by
+      redirect: finder
         ? (kill) =>
-            redirectKill(kill, { session, member, kind, isMoving }, this.#membersFor(client), by)
+            redirectKill(
+              kill,
+              { session, member, role, isMoving },
+              this.#membersFor(client),
+              finder,
+            )
         : null,
       onLeft: (state) => {
         if (state === null) return this.#dismiss(client, ENDS);

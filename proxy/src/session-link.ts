@@ -2,6 +2,7 @@
  * A link that forwards one command at a time, so that its session can leave at a border: a point
  * with no running statement, open transaction or cursor (P1).
  */
+import { needsRedirect } from './cancel.ts';
 import { Link, type LinkOptions } from './link.ts';
 import { ClientQueue, HEAD_BYTES } from './protocol/client-queue.ts';
 import { exchange, queryPayload } from './protocol/commands.ts';
@@ -18,6 +19,7 @@ import { prepareAgain } from './session-restore.ts';
 
 export interface SessionLinkOptions extends LinkOptions {
   readonly session: Session;
+  readonly member: string;
   /** The session was moved here, and its client has not sent a statement since. */
   readonly isMoved: boolean;
   /** Milliseconds to wait for the session to release its locks. */
@@ -64,6 +66,8 @@ export class SessionLink extends Link {
   /** It could not move, and has not been used since. */
   #hasStayed = false;
   #isPreparing = false;
+  /** Gives the statement that replaces the current command, whose bytes are dropped. */
+  #kill: (() => Promise<string>) | null = null;
   #usedAtMs = performance.now();
   #unlockByMs: number | null = null;
   /** It holds a lock, and stays until its next command or this timer. */
@@ -116,6 +120,7 @@ export class SessionLink extends Link {
   isIdleFor(ms: number): boolean {
     if (this.isBorrowed || this.isOver || this.isHeld || this.#hasStayed) return false;
     const { unfinished, isFresh } = this.#conversation;
+    if (this.#kill !== null) return false;
     if (unfinished !== null || isFresh || this.hasCommand || !this.#queue.isAtBorder) return false;
     return performance.now() - this.#usedAtMs >= ms;
   }
@@ -157,7 +162,8 @@ export class SessionLink extends Link {
     if (!client.readableEnded || this.isBorrowed || !server.writable) return;
     if (!server.readableEnded && this.#queue.head() !== null) return;
     // What remains is an incomplete packet, which the server reports as such.
-    if (!server.readableEnded && this.#queue.size > 0) server.write(this.#queue.takeAll());
+    if (!server.readableEnded && this.#queue.size > 0 && this.#kill === null)
+      server.write(this.#queue.takeAll());
     super.clientEnded();
   }
 
@@ -167,14 +173,24 @@ export class SessionLink extends Link {
     if (!conversation.isFollowed) return this.#copy();
     if (!queue.isAtBorder) {
       const rest = queue.takeRest();
-      if (rest !== null) this.server.write(rest);
+      if (rest !== null && this.#kill === null) this.server.write(rest);
       return rest !== null;
     }
+    if (this.#kill !== null) return this.#sendInstead(this.#kill);
     if (conversation.isFresh) return this.#run(() => setUp(this.server, this.session));
     const head = queue.head();
     if ((this.isHeld || this.#isRetiring) && this.#mayLeave(head))
       return this.#run(() => this.#leave());
     return head !== null && conversation.accepts(head) && this.#forward(head);
+  }
+
+  #sendInstead(statement: () => Promise<string>): false {
+    const conversation = this.#conversation;
+    this.#kill = null;
+    return this.#run(async () => {
+      const payload = queryPayload(await statement(), conversation.handshake.capabilities);
+      this.server.write(conversation.fromClient(packetOf(payload, 0)));
+    });
   }
 
   #copy(): false {
@@ -199,18 +215,14 @@ export class SessionLink extends Link {
     this.#hasStayed = false;
     this.#stopWaiting();
     this.#queue.takeHead(head);
-    const { redirect } = this.#options;
+    const { redirect, member } = this.#options;
     const { kill } = traits;
-    if (
-      kill !== undefined &&
-      command !== COM.stmtPrepare &&
-      this.#queue.isAtBorder &&
-      redirect !== null
-    )
-      return this.#run(async () => {
-        const payload = queryPayload(await redirect(kill), conversation.handshake.capabilities);
-        this.server.write(conversation.fromClient(packetOf(payload, 0)));
-      });
+    if (traits.listsSessions === true) this.session.listedOn = member;
+    const isKill = kill !== undefined && command !== COM.stmtPrepare;
+    if (isKill && redirect !== null && needsRedirect(kill, this.session)) {
+      this.#kill = () => redirect(kill);
+      return true;
+    }
     try {
       if (traits.asksForLast === true && command !== COM.stmtPrepare)
         this.#requireDiagnostics(traits);

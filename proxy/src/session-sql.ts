@@ -2,8 +2,8 @@
 
 /**
  * The user variable that marks a proxied session. A member waits for such sessions before planned
- * work. The value is 1, or with TLS termination a list: the session's alias, then its connection
- * IDs.
+ * work. The value is a list: the session's alias, then its connection IDs. It is 1 for a writer that
+ * has no alias and has not moved.
  */
 export const PROXIED = 'radondb_proxy';
 

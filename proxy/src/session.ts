@@ -1,6 +1,7 @@
 /** What the proxy keeps of a client's session, and how it logs in for that client. */
 import type { Socket } from 'node:net';
 import type { SecureVersion } from 'node:tls';
+import type { ProxyKind } from './backend.ts';
 import { exchange } from './protocol/commands.ts';
 import type { Conversation } from './protocol/conversation.ts';
 import { UnmovableError } from './protocol/obstacle.ts';
@@ -11,6 +12,10 @@ import { type Termination, tlsToServer } from './termination.ts';
 
 export interface Session {
   readonly conversation: Conversation;
+  /** The port that its client has connected to. */
+  readonly kind: ProxyKind;
+  /** The member whose process list it has read last. */
+  listedOn?: string;
   /** The IDs of its connections to servers: the first, and the most recent ones. */
   ids: readonly number[];
   /** Only if the proxy has greeted the client. `alias` is the connection ID that it was told. */
@@ -33,10 +38,19 @@ const TRACKING = [
   ...CONTEXT_VARIABLES.map((name) => `${name}=@@${name}`),
 ].join();
 const RECENT_IDS = 30;
+/** No KILL names it. */
+const NO_ALIAS = -1;
 
-export function markSql({ terminated }: Session, ids: readonly number[]): string {
-  const value = terminated === undefined ? '1' : `_binary'${[terminated.alias, ...ids].join()}'`;
-  return `SET @${PROXIED}=${value}`;
+export function markSql({ terminated, kind }: Session, ids: readonly number[]): string {
+  const isReader = kind === 'replicas';
+  if (terminated === undefined && !isReader && ids.length === 1) return `SET @${PROXIED}=1`;
+  const list = [terminated?.alias ?? NO_ALIAS, ...ids, ...(isReader ? ids.map(readerId) : [])];
+  return `SET @${PROXIED}=_binary'${list.join()}'`;
+}
+
+/** A session of the read port records each ID again in this form, with the highest bit inverted. */
+export function readerId(id: number): number {
+  return (id ^ (2 ** 31)) >>> 0;
 }
 
 export function idsAfterMove({ ids }: Session, id: number): readonly number[] {

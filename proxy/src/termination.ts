@@ -11,17 +11,20 @@ import type { InspectSessionsAnswer, LocateSessionAnswer } from '@radondb/api/ag
 import { TlsSessions } from './protocol/tls-sessions.ts';
 import { type ClientTls, serverContext } from './protocol/wire.ts';
 
-export interface Termination {
+export interface SessionFinder {
+  /** Calls `inspectSessions` of that member's agent. */
+  inspect(member: string, ids: number[]): Promise<InspectSessionsAnswer>;
+  /** Calls `locateSession` of that member's agent. */
+  locate(member: string, id: number): Promise<LocateSessionAnswer>;
+}
+
+export interface Termination extends SessionFinder {
   /**
    * The certificate for clients, and the CAs of mysqld. It is the same object until they change.
    */
   tls(): TlsMaterial;
   /** A name that the certificate of every mysqld covers. */
   readonly serverName: string;
-  /** Calls `inspectSessions` of that member's agent. */
-  inspect(member: string, ids: number[]): Promise<InspectSessionsAnswer>;
-  /** Calls `locateSession` of that member's agent. */
-  locate(member: string, id: number): Promise<LocateSessionAnswer>;
 }
 
 /**

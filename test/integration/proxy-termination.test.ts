@@ -267,21 +267,6 @@ function cancels() {
     assert.equal(await result, 1);
   });
 
-  it('finds an ID from CONNECTION_ID() on the read port', async () => {
-    pair.route({ replicas: [pair.target(1 - pair.at)] });
-    const killer = await aClient({}, await aProxy({ kind: 'replicas' }));
-    // The other server must not have given out the same ID.
-    const highest = await ask(killer, 'CONNECTION_ID()');
-    let client = await aClient();
-    while ((await ask(client, 'CONNECTION_ID()')) <= highest) {
-      client.destroy();
-      client = await aClient();
-    }
-    const { id, result } = await sleep(client);
-    await killer.query(`KILL QUERY ${id}`);
-    assert.equal(await result, 1);
-  });
-
   it('fails if it is not permitted, or could reach another session', async () => {
     const client = await aClient();
     const former = await ask(client, 'CONNECTION_ID()');

@@ -17,13 +17,22 @@ export interface KnownHosts {
 /** Each is answered with the counters. */
 export type Order = 'count' | 'drain' | 'close';
 
+/** A request to a member's agent about the sessions that a KILL could mean. */
+export type Lookup = { readonly member: string } & (
+  | { readonly locate: number }
+  | { readonly inspect: number[] }
+);
+
 export type ToThread =
+  /** `found` is null if the member has not answered. */
+  | { readonly lookupId: number; readonly found: unknown }
   | { readonly route: Route }
   | { readonly hosts: KnownHosts }
   | { readonly application: { readonly user: string; readonly password: string } }
   | { readonly order: Order; readonly id: number };
 
 export type FromThread =
+  | { readonly lookupId: number; readonly lookup: Lookup }
   | { readonly id: number; readonly counters: MemberProxyCounters }
   | { readonly reason: DisconnectionReason; readonly sessions: number }
   | { readonly level: 'debug' | 'info' | 'warn'; readonly fields: object; readonly text: string };

@@ -6,7 +6,15 @@ import type { Disconnections, HostRestrictions, RouteSource } from '@radondb/pro
 import type { EventLog } from '@radondb/runtime';
 import { anySignal, tick } from '@radondb/runtime';
 import type { AgentCredentials } from '../config/agent-config.ts';
-import type { FromThread, MemberProxyCounters, Order, ThreadConfig, ToThread } from './messages.ts';
+import type { Peers } from '../ports.ts';
+import type {
+  FromThread,
+  Lookup,
+  MemberProxyCounters,
+  Order,
+  ThreadConfig,
+  ToThread,
+} from './messages.ts';
 
 const IS_SOURCE = import.meta.url.endsWith('.ts');
 /** In a bundle, this module is part of agent.mjs, and member-proxy.mjs lies beside it. */
@@ -22,6 +30,7 @@ export interface ProxiesParts {
   readonly disconnections: Disconnections;
   readonly routes: RouteSource;
   readonly hosts: HostRestrictions;
+  readonly peers: Pick<Peers, 'locateSession' | 'inspectSessions'>;
 }
 
 export class Proxies {
@@ -40,6 +49,7 @@ export class Proxies {
     this.#thread = new Worker(THREAD, { workerData, execArgv })
       .on('message', (message: FromThread) => {
         if ('id' in message) this.#waiting.get(message.id)?.(message.counters);
+        else if ('lookup' in message) void this.#lookUp(message.lookupId, message.lookup);
         else if ('level' in message) log[message.level](message.fields, message.text);
         else disconnections.record('proxy', message.reason, message.sessions);
       })
@@ -90,6 +100,15 @@ export class Proxies {
     this.#send({ order, id });
     const answer = new Promise<MemberProxyCounters | null>((done) => this.#waiting.set(id, done));
     return await answer.finally(() => this.#waiting.delete(id));
+  }
+
+  async #lookUp(lookupId: number, lookup: Lookup): Promise<void> {
+    const { peers } = this.#parts;
+    const ask = async (): Promise<unknown> =>
+      'locate' in lookup
+        ? await peers.locateSession(lookup.member, { id: lookup.locate })
+        : await peers.inspectSessions(lookup.member, { ids: lookup.inspect });
+    this.#send({ lookupId, found: await ask().catch(() => null) });
   }
 
   #send(message: ToThread): void {

@@ -4,7 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { createProxy, type ProxyOptions, RouteTable } from '@radondb/proxy';
 import type { EventLog } from '@radondb/runtime';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
-import type { FromThread, KnownHosts, Order, ThreadConfig, ToThread } from './messages.ts';
+import type { FromThread, KnownHosts, Lookup, Order, ThreadConfig, ToThread } from './messages.ts';
 import { startRelay } from './relay.ts';
 
 const DRAIN_MS = 2_000;
@@ -29,12 +29,28 @@ const hosts = {
     return () => listeners.delete(listener);
   },
 };
+const lookups = new Map<number, (found: unknown) => void>();
+let lastLookupId = 0;
+
+async function lookUp<Answer>(lookup: Lookup): Promise<Answer> {
+  const lookupId = ++lastLookupId;
+  send({ lookupId, lookup });
+  const found = await new Promise((resolve) => lookups.set(lookupId, resolve));
+  lookups.delete(lookupId);
+  if (found === null) throw new Error(`${lookup.member} does not answer`);
+  return found as Answer;
+}
+
 const shared: Omit<ProxyOptions, 'listen' | 'kind'> = {
   ...{ routes, hosts, log },
   // The passwords of all other accounts are known by their hashes only.
   accounts: {
     passwordOf: async (user) => (user === application.user ? application.password : null),
     authority: async () => await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8'),
+  },
+  sessions: {
+    locate: (member, locate) => lookUp({ member, locate }),
+    inspect: (member, inspect) => lookUp({ member, inspect }),
   },
   disconnections: { record: (_by, reason, sessions) => send({ reason, sessions }), flush() {} },
 };
@@ -52,6 +68,7 @@ async function execute(order: Order, id: number): Promise<void> {
 parentPort?.on('message', (message: ToThread) => {
   if ('route' in message) routes.set(message.route);
   else if ('application' in message) ({ application } = message);
+  else if ('found' in message) lookups.get(message.lookupId)?.(message.found);
   else if ('order' in message) void execute(message.order, message.id);
   else {
     known = message.hosts;

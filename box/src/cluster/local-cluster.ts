@@ -293,7 +293,8 @@ export async function openLocalCluster(options: LocalClusterOptions): Promise<Lo
   const client = createPeerClient({ tls, log });
   const termination = localTermination(options.cluster, client, options.addressOf);
   termination.use(options.proxyTls);
-  const shared = { routes, accounts: knownAccounts(files), termination: termination.current, log };
+  const { current, sessions } = termination;
+  const shared = { routes, accounts: knownAccounts(files), termination: current, sessions, log };
   const endpoints = await openEndpoints(state.ports, shared).catch((error: unknown) => {
     client.close();
     throw error;

@@ -5,11 +5,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PeerClient, TlsMaterial } from '@radondb/agent-client';
 import { MEMBER_PORTS, type MysqlCluster, primaryServiceName } from '@radondb/api';
-import type { Termination } from '@radondb/proxy';
+import type { SessionFinder, Termination } from '@radondb/proxy';
 
 export interface LocalTermination {
   /** The settings for a new connection, or null if TLS passes through to mysqld. */
   readonly current: () => Termination | null;
+  /** It also works while TLS passes through. */
+  readonly sessions: SessionFinder;
   /**
    * Null disables termination. Open sessions keep the last certificates, so that they can still
    * move to another member.
@@ -33,6 +35,7 @@ export function localTermination(
   };
   return {
     current: () => (isEnabled ? termination : null),
+    sessions: termination,
     use: (tls) => {
       isEnabled = tls !== null;
       if (tls !== null && !isDeepStrictEqual(tls, material)) material = tls;

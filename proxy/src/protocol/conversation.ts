@@ -131,6 +131,10 @@ export class Conversation {
   traitsOf(head: Buffer): Traits {
     const command = this.isIdle ? head[HEADER_BYTES] : undefined;
     if (command === COM.stmtExecute) return this.statements.namedIn(head)?.traits ?? NO_TRAITS;
+    if (command === COM.processKill) {
+      const id = head.length < PAYLOAD_AT + 4 ? null : head.readUInt32LE(PAYLOAD_AT);
+      return { kill: { scope: 'CONNECTION', id } };
+    }
     if (command !== COM.query && command !== COM.stmtPrepare) return NO_TRAITS;
     const hasAttributes =
       command === COM.query && (this.handshake.capabilities & CLIENT_QUERY_ATTRIBUTES) !== 0;

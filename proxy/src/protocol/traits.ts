@@ -2,7 +2,7 @@
 
 export interface Kill {
   readonly scope: 'QUERY' | 'CONNECTION';
-  /** Null if it is an expression or a parameter, or if other statements follow. */
+  /** Null if it is an expression or a parameter, or if it is not the whole command. */
   readonly id: number | null;
 }
 
@@ -20,6 +20,8 @@ export interface Traits {
    */
   readonly explainsTable?: boolean;
   readonly changesTracking?: boolean;
+  /** It reads the process list, so the IDs that its client knows may be those of this server. */
+  readonly listsSessions?: boolean;
   readonly kill?: Kill | undefined;
 }
 
@@ -30,7 +32,7 @@ export const READ_CHARACTERS = 2_048;
 
 /** Most statements contain none of these. */
 const KEYWORDS =
-  /\b(?:create|temporary|session_track|call|kill|warning|error|diagnostics|row_count)|found_rows/i;
+  /\b(?:create|temporary|session_track|call|kill|warning|error|diagnostics|row_count|processlist)|found_rows/i;
 /**
  * White space or a comment. The alternatives begin differently, so that no text is slow to read.
  */
@@ -46,6 +48,12 @@ const KILL = new RegExp(
   String.raw`^${GAP}*kill${GAP}+(?:(query|connection)${GAP}+)?('?)(\d{1,10})\2(?:${GAP}|;)*$`,
   'i',
 );
+/** After another statement, or in a comment that is executed. */
+const EMBEDDED_KILL =
+  /(?:;|\/\*!\d*)\s*kill\s+(?:(?:query|connection)\s+)?(?:\d+|@\w+)\s*(?:;|\*\/|$)/i;
+const PREPARED_KILL = /(?:^|;)\s*prepare\s+\w+\s+from\s+['"]\s*kill\s/i;
+/** A KILL in the body of one of these does not run now. */
+const STORED_PROGRAM = /\b(?:procedure|function|trigger|event)\b/i;
 
 /**
  * A text that only resembles such a statement can keep a session from moving, and does no other
@@ -67,7 +75,8 @@ export function traitsOf(text: string): Traits {
     changesTracking: /\bsession_track_(?:schema|system_variables|transaction_info)`?\s*:?=/i.test(
       code,
     ),
-    kill: /^\s*kill\b/i.test(code) ? killIn(text) : undefined,
+    listsSessions: /\bprocesslist/i.test(code),
+    kill: /^\s*kill\b/i.test(code) || hasEmbeddedKill(text) ? killIn(text) : undefined,
   };
 }
 
@@ -76,6 +85,13 @@ export function mayReadUserVariable(text: string): boolean {
   if (!text.includes('@')) return false;
   const code = text.replaceAll(INERT_OR_NAME, ' ').replace(/^\s*set\s+@/i, '');
   return /(?<!@)@(?!@)/.test(code);
+}
+
+function hasEmbeddedKill(text: string): boolean {
+  if (!/kill\s/i.test(text)) return false;
+  const code = text.replaceAll(INERT_OR_NAME, ' ');
+  if (STORED_PROGRAM.test(code)) return false;
+  return EMBEDDED_KILL.test(code) || (/\bprepare\b/i.test(code) && PREPARED_KILL.test(text));
 }
 
 function killIn(text: string): Kill {

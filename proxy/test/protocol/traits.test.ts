@@ -14,6 +14,18 @@ test('the ID of a KILL is read only from a whole statement', () => {
     assert.equal(traitsOf(sql).kill.id, null, sql);
 });
 
+test('a KILL inside a command is noticed, unless it is only text or part of a stored program', () => {
+  for (const sql of ['DO 0; KILL QUERY 7;', '/*!80000 KILL 7 */', "PREPARE s FROM 'KILL ?'"])
+    assert.equal(traitsOf(sql).kill?.id, null, sql);
+  for (const sql of [
+    "INSERT INTO `it's` VALUES ('; KILL 7;')",
+    'CREATE PROCEDURE p() BEGIN DO 0; KILL 7; END',
+    'DO 0 /* ; KILL 7 */',
+    `SELECT "; PREPARE s FROM 'KILL 7'"`,
+  ])
+    assert.equal(traitsOf(sql).kill, undefined, sql);
+});
+
 test('queries for the diagnostics of the previous statement are recognized', () => {
   for (const sql of [
     'SHOW WARNINGS',
