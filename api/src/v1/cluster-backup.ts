@@ -52,6 +52,12 @@ const jobSchema = Type.Object(
     labels: Type.Optional(
       textMap('labels', 'Additional labels for the pods. They do not get those of spec.pod.'),
     ),
+    annotations: Type.Optional(
+      textMap(
+        'annotations',
+        'Annotations for the pods. They override those of spec.pod and of the operator.',
+      ),
+    ),
     storageClassName: Type.Optional(
       Type.String({
         ...storageSchema.properties.storageClassName,

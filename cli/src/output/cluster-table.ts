@@ -30,6 +30,7 @@ const NOTICES = [
   'BinlogEndpointReady',
   'ProxyReady',
   'ForeignKeysUnsafe',
+  'ResourcesRefused',
   'SecretsOutdated',
 ];
 

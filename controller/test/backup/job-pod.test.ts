@@ -51,6 +51,14 @@ describe('the pod of a backup Job', () => {
     );
   });
 
+  it('may be evicted if spec.backup.job says so, which Spot nodes of Autopilot require', async () => {
+    await using world = await BackupWorld.start();
+    const evictable = 'cluster-autoscaler.kubernetes.io/safe-to-evict';
+    const job = { annotations: { [evictable]: 'true' } };
+    const { spec } = await started(world, { backup: { store: STORE, job } });
+    assert.equal(spec.template.metadata.annotations[evictable], 'true');
+  });
+
   it('is explained while it does not exist', async () => {
     await using world = await BackupWorld.start();
     const { metadata } = await started(world, {});

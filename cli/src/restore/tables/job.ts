@@ -39,6 +39,7 @@ export function restoreJob(
   job: TableRestoreJob,
   scratch: MysqlCluster,
   member: V1PodSpec,
+  annotations: Readonly<Record<string, string>> = {},
 ): ObjectToWrite {
   const { apiVersion, kind, metadata, spec } = scratch;
   const installer = member.initContainers?.find(({ name }) => name === 'install-agent');
@@ -74,7 +75,12 @@ export function restoreJob(
       template: {
         metadata: {
           labels: { ...OUTSIDE_MESH.labels, ...spec.pod?.labels, ...labels },
-          annotations: { ...spec.pod?.annotations, ...OUTSIDE_MESH.annotations, ...NOT_EVICTED },
+          annotations: {
+            ...spec.pod?.annotations,
+            ...OUTSIDE_MESH.annotations,
+            ...NOT_EVICTED,
+            ...annotations,
+          },
         },
         spec: {
           // The kubelet restarts a container at once. The Job controller would wait for ten seconds.

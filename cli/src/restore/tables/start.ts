@@ -126,7 +126,8 @@ export async function startJob(
   const create = async (): Promise<void> => {
     const { pod, addresses } = await untilPod(command, scratch.name, signal);
     const job = { id, cluster, scratch, ...(addresses && { addresses }) };
-    const object = restoreJob(job, await getCluster(access, scratch.name), pod);
+    const { annotations } = (await getCluster(access, cluster)).spec.backup?.job ?? {};
+    const object = restoreJob(job, await getCluster(access, scratch.name), pod, annotations);
     await access.client
       .create(JOBS, object, { ...access.call, fieldManager: FIELD_MANAGER })
       .catch(unless(isAlreadyExists));

@@ -97,6 +97,7 @@ export function backupJob(input: JobInput): ObjectToWrite {
             ...cluster?.spec.pod.annotations,
             ...OUTSIDE_MESH.annotations,
             ...NOT_EVICTED,
+            ...cluster?.spec.backup?.job?.annotations,
           },
         },
         spec: withPullSettings(podSpec(input), cluster?.spec.pod ?? backup.status?.pod),

@@ -29,6 +29,7 @@ import { newInternalPasswords, newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
 import type { Admitted, Observation } from './observation.ts';
 import { orderOperation, storeOperations } from './operations/carry-out.ts';
+import { blocksNothing, isDenial, needsNothing } from './refusals.ts';
 import { covers } from './resources/covers.ts';
 import { NOT_PRUNED } from './resources/metadata.ts';
 import type { DesiredObject } from './resources/model.ts';
@@ -56,6 +57,8 @@ export interface ApplyDeps {
   readonly now: () => string;
   /** Collects `Observation.admitted`. */
   readonly admitted?: Map<string, Admitted>;
+  /** Collects the API server's refusals, by `KIND NAME`. */
+  readonly refused?: Map<string, string>;
 }
 
 interface Step {
@@ -67,7 +70,8 @@ interface Step {
 
 /**
  * @throws what the first action that fails throws. Those after it are left to the next plan, except
- * for writes to claims: a volume must grow whatever else is refused.
+ * for writes to claims: a volume must grow whatever else is refused. A refusal holds up only what
+ * can depend on the refused object.
  */
 export async function applyActions(
   deps: ApplyDeps,
@@ -75,14 +79,16 @@ export async function applyActions(
   actions: readonly Action[],
   signal: AbortSignal,
 ): Promise<void> {
-  const namespace = observation.cluster.metadata.namespace ?? 'default';
+  const { name, namespace = 'default' } = observation.cluster.metadata;
   const failures: unknown[] = [];
   for (const action of actions) {
     signal.throwIfAborted();
-    if (failures.length > 0 && action.do !== 'apply-claim') continue;
-    await carryOut(action, { deps, observation, namespace, signal }).catch((error: unknown) =>
-      failures.push(error),
-    );
+    const isFree =
+      action.do === 'apply-claim' || (needsNothing(action) && failures.every(isDenial));
+    if (failures.length > 0 && !isFree) continue;
+    await carryOut(action, { deps, observation, namespace, signal }).catch((error: unknown) => {
+      if (!isDenial(error) || !blocksNothing(action, name)) failures.push(error);
+    });
   }
   if (failures.length > 0) throw failures[0];
 }
@@ -188,6 +194,7 @@ async function create(step: Step, desired: DesiredObject): Promise<void> {
     const options = { signal, fieldManager: FIELD_MANAGER };
     await deps.client.create(desired.resource, desired.object, options);
   } catch (error) {
+    noteDenial(deps, desired.object, error);
     if (!isAlreadyExists(error)) throw error;
     await refuseForeign(step, desired);
   }
@@ -215,11 +222,13 @@ async function replace(step: Step, desired: DesiredObject): Promise<void> {
   const { [PENDING_ANNOTATION]: _superseded, ...kept } = found.metadata.annotations ?? {};
   const annotations = { ...kept, ...object.metadata.annotations };
   const metadata = { ...object.metadata, labels, annotations, uid, resourceVersion };
-  await step.deps.client.replace(
-    SECRETS,
-    { ...object, metadata },
-    { signal: step.signal, fieldManager: FIELD_MANAGER },
-  );
+  const options = { signal: step.signal, fieldManager: FIELD_MANAGER };
+  await step.deps.client
+    .replace(SECRETS, { ...object, metadata }, options)
+    .catch((error: unknown) => {
+      noteDenial(step.deps, object, error);
+      throw error;
+    });
 }
 
 async function rotate(
@@ -303,6 +312,7 @@ async function write(
     if (covers(stored, object)) deps.admitted?.delete(key);
     else deps.admitted?.set(key, admittedAs(stored, object, observation.nowMs));
   } catch (error) {
+    noteDenial(deps, object, error);
     if (isRefusal(error)) {
       deps.record({
         type: 'Warning',
@@ -318,6 +328,14 @@ async function write(
 /** Whether repeating the request would fail in the same way. */
 function isRefusal(error: unknown): error is ApiError {
   return error instanceof ApiError && error.code !== 409 && error.code < 500;
+}
+
+function noteDenial(
+  { refused }: ApplyDeps,
+  { kind, metadata }: ObjectToWrite,
+  error: unknown,
+): void {
+  if (isDenial(error)) refused?.set(`${kind} ${metadata.name}`, error.message);
 }
 
 /** The UID precondition protects a replacement of the same name, such as a restarted pod. */

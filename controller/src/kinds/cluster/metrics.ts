@@ -17,6 +17,7 @@ const TYPES: readonly string[] = [
   T.outOfMemory,
   T.primaryPlaced,
   T.proxyReady,
+  T.resourcesRefused,
   SITE_CONDITIONS.archiveReadable,
   SITE_CONDITIONS.backupsMatch,
   SITE_CONDITIONS.certificatesMatch,
@@ -25,7 +26,7 @@ const TYPES: readonly string[] = [
 export function registerConditionMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
   new Gauge({
     name: 'radondb_automation_condition',
-    help: '1 for each condition of storage, memory, autoscaling, maintenance, roles, the proxy and sites, with its reason.',
+    help: '1 for each condition of storage, memory, autoscaling, maintenance, roles, the proxy, sites, clocks and refusals, with its reason.',
     labelNames: ['namespace', 'cluster', 'mysql_cluster', 'condition', 'reason'],
     registers: [registry],
     collect() {

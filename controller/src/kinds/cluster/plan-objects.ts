@@ -2,6 +2,7 @@
 
 import {
   binlogServiceName,
+  clusterLabels,
   configMapName,
   readersSetName,
   recordOf,
@@ -12,6 +13,7 @@ import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from './actions.ts';
 import { canBeApplied, isApplied } from './admitted.ts';
 import type { Observation } from './observation.ts';
+import { covers } from './resources/covers.ts';
 import type { ClusterModel, DesiredObject } from './resources/model.ts';
 import { desiredObjects } from './resources/objects.ts';
 import {
@@ -46,7 +48,14 @@ export interface TemplatePlan {
 export function planObjects(observation: Observation, model: ClusterModel): ObjectsPlan {
   const set = observation.objects.get(objectKey('StatefulSet', statefulSetName(model.name)));
   const readers = observation.objects.get(objectKey('StatefulSet', readersSetName(model.name)));
-  const desired = desiredObjects({ ...model, ignoredRestarts: ignoredRestarts(observation) });
+  const hasRelabeledPod = [...observation.objects.values()].some(
+    ({ kind, metadata }) => kind === 'Pod' && !covers(metadata.labels, clusterLabels(model.name)),
+  );
+  const desired = desiredObjects({
+    ...model,
+    hasRelabeledPod,
+    ignoredRestarts: ignoredRestarts(observation),
+  });
   const actions = desired
     .map((it) => actionFor(it, observation))
     .filter((action) => action !== null);

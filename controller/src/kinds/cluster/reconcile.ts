@@ -17,7 +17,7 @@ import {
   type ReconcileResult,
 } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { EVENT_REASONS, type EventReason } from './actions.ts';
+import { EVENT_REASONS, type EventReason, type Plan } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
 import { DisconnectionEvents } from './disconnection-events.ts';
 import type { Admitted, Observation } from './observation.ts';
@@ -25,6 +25,7 @@ import { type ObserveDeps, observe } from './observe.ts';
 import { storeOperations } from './operations/carry-out.ts';
 import { inheritedRefusals } from './operations/inherited.ts';
 import { fleetRequeueMs, planMysqlCluster } from './plan.ts';
+import { isDenial, withRefusals } from './refusals.ts';
 import { ScratchExpiry } from './scratch-expiry.ts';
 import { SwitchoverBackoff } from './switchover-backoff.ts';
 
@@ -93,7 +94,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     const plan = planMysqlCluster(observation);
     const planned = deps.backups?.withCondition(key, plan.status) ?? plan.status;
     const copying = await deps.secondStore?.(observation, planned, signal);
-    const status = await withAccounts(deps, observation, copying?.status ?? planned, signal);
+    const wanted = await withAccounts(deps, observation, copying?.status ?? planned, signal);
     const record = (event: Omit<Parameters<typeof deps.events.record>[0], 'regarding'>): void => {
       if (event.reason === EVENT_REASONS.switchoverFailed) backoff.failed(key, deps.now());
       if (event.reason === EVENT_REASONS.switchover) backoff.forget(key);
@@ -104,26 +105,56 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     const actions = backoff.isDue(key, observation.nowMs)
       ? plan.actions
       : plan.actions.filter((action) => action.do !== 'switchover');
-    try {
-      const { client, members } = deps;
-      const now = (): string => new Date(deps.now()).toISOString();
-      await applyActions({ client, members, record, now, admitted }, observation, actions, signal);
-    } finally {
-      const at = writtenAt.get(key) ?? 0;
-      const isDue = observation.nowMs - at >= VOLATILE_EVERY_MS;
-      if (!signal.aborted && isWorthWriting(cluster, status, isDue)) {
-        await writeStatus(deps.client, cluster, status, signal);
-        writtenAt.set(key, observation.nowMs);
-      }
+    const { status, failures } = await act(
+      deps,
+      observation,
+      { actions, status: wanted },
+      record,
+      signal,
+    );
+    const isDue = observation.nowMs - (writtenAt.get(key) ?? 0) >= VOLATILE_EVERY_MS;
+    if (!signal.aborted && isWorthWriting(cluster, status, isDue)) {
+      await writeStatus(deps.client, cluster, status, signal);
+      writtenAt.set(key, observation.nowMs);
     }
+    // Backups and accounts do not depend on a refused object.
+    if (!failures.every(isDenial)) throw failures[0];
     await deps.backups?.maintain(cluster, status, signal);
     const busy = [await deps.accounts?.run(observation, status, signal), await copying?.act()];
-    if (busy.includes(true))
-      return { outcome: plan.outcome, requeueAfterMs: Math.min(plan.requeueAfterMs, SOON_MS) };
-    const random = (deps.random ?? Math.random)();
-    const requeueAfterMs = fleetRequeueMs(deps.clusters?.() ?? 1, plan.requeueAfterMs, random);
-    return { outcome: plan.outcome, requeueAfterMs };
+    if (failures.length > 0) throw failures[0];
+    return requeue(deps, plan, busy.includes(true));
   };
+}
+
+function requeue(
+  deps: MysqlClusterDeps,
+  { outcome, requeueAfterMs }: Plan,
+  isBusy: boolean,
+): ReconcileResult {
+  if (isBusy) return { outcome, requeueAfterMs: Math.min(requeueAfterMs, SOON_MS) };
+  const random = (deps.random ?? Math.random)();
+  return {
+    outcome,
+    requeueAfterMs: fleetRequeueMs(deps.clusters?.() ?? 1, requeueAfterMs, random),
+  };
+}
+
+/** Executes the actions, and adds what the API server has refused to the status. */
+async function act(
+  { client, members, now: nowMs }: MysqlClusterDeps,
+  observation: Observation & { readonly admitted: Map<string, Admitted> },
+  { actions, status }: Pick<Plan, 'actions' | 'status'>,
+  record: ApplyDeps['record'],
+  signal: AbortSignal,
+): Promise<{ readonly status: MysqlClusterStatus; readonly failures: readonly unknown[] }> {
+  const refused = new Map<string, string>();
+  const now = (): string => new Date(nowMs()).toISOString();
+  const deps = { client, members, record, now, admitted: observation.admitted, refused };
+  const failures = await applyActions(deps, observation, actions, signal).then(
+    () => [],
+    (error: unknown) => [error],
+  );
+  return { status: withRefusals(observation, status, refused, failures.length === 0), failures };
 }
 
 /** The Secrets of a copy are written before the actions, which can fail or take long. */

@@ -74,7 +74,11 @@ export function copyJob(
             ...storeLabels(copy.store),
             ...labels,
           },
-          annotations: { ...pod.annotations, ...OUTSIDE_MESH.annotations },
+          annotations: {
+            ...pod.annotations,
+            ...OUTSIDE_MESH.annotations,
+            ...backup?.job?.annotations,
+          },
         },
         spec: withPullSettings({ ...spec, serviceAccountName: copyAccountName(name) }, pod),
       },

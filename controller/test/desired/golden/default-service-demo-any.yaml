@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 9d318e0da605dd1b
+    radondb.com/applied: 51f8eca5c43a37bd
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -22,6 +22,7 @@ spec:
   selector:
     app.kubernetes.io/name: mysql
     radondb.com/cluster: demo
+    app.kubernetes.io/managed-by: radondb-mysql
   ports:
     - name: primary
       port: 3306

@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     cloud/internal: "true"
-    radondb.com/applied: d33f8f7cb02d57a3
+    radondb.com/applied: 7751f6d57d74185d
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -23,6 +23,7 @@ spec:
   selector:
     app.kubernetes.io/name: mysql
     radondb.com/cluster: demo
+    app.kubernetes.io/managed-by: radondb-mysql
   ports:
     - name: primary
       port: 3306

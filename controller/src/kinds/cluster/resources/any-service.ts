@@ -1,4 +1,5 @@
 import { anyServiceName } from '@radondb/api';
+import { redundantLabels } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { clientService, type ServicePort } from './service.ts';
 
@@ -16,5 +17,6 @@ export function anyService(model: ClusterModel): DesiredObject {
     service: 'any',
     name: anyServiceName(model.name),
     ports: PROXY_PORTS,
+    selector: redundantLabels(model, 'instance'),
   });
 }

@@ -1,4 +1,5 @@
 import { binlogServiceName, ROLE_LABEL } from '@radondb/api';
+import { redundantLabels } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { clientService } from './service.ts';
 
@@ -12,7 +13,7 @@ export function binlogService(model: ClusterModel): readonly DesiredObject[] {
       service: 'binlog',
       name: binlogServiceName(model.name),
       ports: [{ name: 'mysql', port: 3306, target: 'binlog' }],
-      selector: { [ROLE_LABEL]: 'primary' },
+      selector: { [ROLE_LABEL]: 'primary', ...redundantLabels(model, 'instance') },
     }),
   ];
 }

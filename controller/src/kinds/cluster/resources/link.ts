@@ -4,7 +4,7 @@ import { LINK_PORT, linkServiceName, versionedDefaults } from '@radondb/api';
 import type { SiteSettings } from '@radondb/api/agent-protocol';
 import type { Sites } from '@radondb/api/v1';
 import { SERVICES } from '@radondb/kube/resources';
-import { memberSelector, objectOf } from './metadata.ts';
+import { memberSelector, objectOf, redundantLabels } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
 const LINK_FOLDER = '/etc/radondb/link';
@@ -16,7 +16,7 @@ export function linkService(model: ClusterModel): readonly DesiredObject[] {
   const spec = {
     type,
     publishNotReadyAddresses: true,
-    selector: memberSelector(model),
+    selector: { ...memberSelector(model), ...redundantLabels(model, 'managed-by') },
     ports: [{ name: 'link', port: LINK_PORT, targetPort: LINK_PORT, protocol: 'TCP' }],
   };
   const name = linkServiceName(model.name);

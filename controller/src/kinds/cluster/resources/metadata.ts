@@ -73,6 +73,21 @@ export function memberSelector({ name }: Pick<ClusterModel, 'name'>): Record<str
   return { 'app.kubernetes.io/name': 'mysql', [CLUSTER_LABEL]: name };
 }
 
+/**
+ * Policies such as the Deployment Safeguards of AKS refuse Services with equal selectors. Members of
+ * every release have these labels, so adding them makes a selector distinct and selects the same pods.
+ */
+export function redundantLabels(
+  model: Pick<ClusterModel, 'name' | 'hasRelabeledPod'>,
+  ...names: readonly ('instance' | 'managed-by')[]
+): Record<string, string> {
+  if (model.hasRelabeledPod === true) return {};
+  const keys = names.map((name) => `app.kubernetes.io/${name}`);
+  return Object.fromEntries(
+    Object.entries(clusterLabels(model.name)).filter(([key]) => keys.includes(key)),
+  );
+}
+
 /** No selector of the members matches these. */
 export function proxySelector({ name }: Pick<ClusterModel, 'name'>): Record<string, string> {
   return { 'app.kubernetes.io/name': 'mysql-proxy', [PROXY_OF_LABEL]: name };

@@ -96,6 +96,8 @@ export interface ClusterModel {
   readonly readFallback: 'primary' | 'replica' | 'none';
   /** An agent does not maintain the label `radondb.com/reads` yet. */
   readonly lacksReadsLabel?: boolean;
+  /** A policy or a user has changed a standard label of a member's pod. */
+  readonly hasRelabeledPod?: boolean;
   /** Null: binlogs are never purged. */
   readonly binlogRetention: BinlogRetention | null;
   /** 0 means no limit. */

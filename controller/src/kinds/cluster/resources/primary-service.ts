@@ -1,4 +1,5 @@
 import { primaryServiceName, ROLE_LABEL } from '@radondb/api';
+import { redundantLabels } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { clientService } from './service.ts';
 
@@ -12,6 +13,7 @@ export function primaryService(model: ClusterModel): DesiredObject {
       service: 'primary',
       name: primaryServiceName(model.name),
       ports,
+      selector: redundantLabels(model, 'instance', 'managed-by'),
     });
   }
   return clientService(model, {

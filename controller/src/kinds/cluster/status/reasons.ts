@@ -19,6 +19,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   memoryLow: 'MemoryLow',
   /** Present for an hour after a member ran out of memory. */
   outOfMemory: 'OutOfMemory',
+  /** Present only while the API server refuses an object of the cluster. */
+  resourcesRefused: 'ResourcesRefused',
   foreignKeysUnsafe: 'ForeignKeysUnsafe',
   /** A change waits for the maintenance window. */
   maintenancePending: 'MaintenancePending',
