@@ -2,6 +2,7 @@
  * The PEM files of one process, read again when they change (cert-manager and the controller rotate
  * them).
  */
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
@@ -87,6 +88,8 @@ export class TlsFiles {
         readFile(this.#paths.keyFile),
       ]);
       const next = check({ ca, cert, key });
+      if (isEarly(next) && !isEarly(this.#material))
+        throw new Error('the new certificate is not valid yet; check the clocks');
       this.#lastFingerprint = fingerprint;
       this.#lastWarning = '';
       if (same(next, this.#material)) return true;
@@ -120,6 +123,11 @@ export class TlsFiles {
 function check(material: TlsMaterial): TlsMaterial {
   createSecureContext(material);
   return material;
+}
+
+/** Peers would refuse it. The clock of its issuer was ahead, or ours is behind. */
+function isEarly({ cert }: TlsMaterial): boolean {
+  return Date.now() < new X509Certificate(cert).validFromDate.getTime();
 }
 
 function same(a: TlsMaterial, b: TlsMaterial): boolean {

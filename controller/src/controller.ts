@@ -23,6 +23,8 @@ export interface ControllersOptions {
   /** Refuses writes once this controller has lost its lease. */
   readonly client: KubeClient;
   readonly sources: Sources;
+  /** Absent if the API server shares the controller's clock. */
+  readonly apiServerAheadMs?: () => number;
   readonly operator: OperatorSettings;
   /** Name of this process, in events. */
   readonly instance: string;
@@ -56,6 +58,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     operator,
     read: sources.read,
     now: () => Date.now(),
+    ...(options.apiServerAheadMs && { apiServerAheadMs: options.apiServerAheadMs }),
   };
   const common = { workers: WORKERS, stop, fence, logger, observer: metrics.controllers };
   const running = KINDS.map(async (kind) => {

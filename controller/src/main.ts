@@ -106,6 +106,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
             : null;
         await runControllers({
           client: fenced,
+          apiServerAheadMs: () => transport.serverAheadMs(),
           sources,
           operator,
           instance,

@@ -38,7 +38,8 @@ export async function keepWebhookCertificates(options: {
       names: [`${SERVICE}.${namespace}.svc`],
       times: DEFAULT_CERTIFICATE_TIMES,
     },
-    now: () => Date.now(),
+    // The API server verifies these certificates, so its clock decides.
+    now: () => Date.now() + transport.serverAheadMs(),
     signal,
     log: logger,
   });

@@ -39,6 +39,16 @@ describe('the Kubernetes client', () => {
     await assert.rejects(client.get(CONFIG_MAPS, NAME, { signal }), isNotFound);
   });
 
+  it("knows the server's time, also after its own clock has jumped", async (t) => {
+    await using api = await aFakeApi();
+    assert.equal(api.transport.serverAheadMs(), 0);
+    await api.client.create(CONFIG_MAPS, aConfigMap('a'), { signal: api.signal });
+    assert.equal(api.transport.serverAheadMs(), 0);
+    const wrongMs = Date.now() + 86_400_000;
+    t.mock.method(Date, 'now', () => wrongMs);
+    assert.equal(api.transport.serverAheadMs(), -86_400_000);
+  });
+
   it('reports server errors by type and reason', async () => {
     await using api = await aFakeApi();
     const { client, signal } = api;

@@ -89,6 +89,31 @@ RadonDBWebhookCertificateExpires:
       radondb_webhook_certificate_expiry_timestamp_seconds{namespace="radondb-system",pod="a"}: 2592000
       radondb_webhook_certificate_expiry_timestamp_seconds{namespace="radondb-system",pod="b"}: 0
     fires: []
+
+RadonDBLinkCertificateExpires:
+  - when: 60 days are left
+    at: 11m
+    series:
+      radondb_link_certificate_expiry_timestamp_seconds{demo-0}: 5184000
+    fires: ["{demo}"]
+  - when: a year is left
+    at: 11m
+    series:
+      radondb_link_certificate_expiry_timestamp_seconds{demo-0}: 31536000
+    fires: []
+
+RadonDBClockSkew:
+  - when: a clock stays wrong
+    at: 11m
+    series:
+      radondb_automation_condition{demo,condition="ClockSkew",reason="ClocksDiffer"}: 1
+    fires: ["{demo}"]
+  - when: a new node synchronizes its clock
+    at: 11m
+    series:
+      radondb_automation_condition{demo,condition="ClockSkew",reason="ClocksDiffer"}: 1x3 stale
+    fires: []
+
 RadonDBOutOfMemory:
   - when: a member was killed for lack of memory
     at: 1m

@@ -21,6 +21,10 @@ export const SERVER_METRICS = Object.freeze({
     'radondb_certificate_expiry_timestamp_seconds',
     'Expiry time of the certificate that this member has from the CA of the operator.',
   ],
+  linkCertificateExpiry: [
+    'radondb_link_certificate_expiry_timestamp_seconds',
+    'Expiry time of the certificate for the link to the other site.',
+  ],
 } satisfies Record<string, readonly [name: string, help: string]>);
 
 /** Every metric of the agent: its name, and what it says. Units are Prometheus' base units. */

@@ -4,7 +4,9 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { LINK_FILES } from '@radondb/api';
 import { BINLOG_INDEX, BinlogFiles } from '@radondb/mysql/binlog';
 import { INNODB_NOW } from '@radondb/mysql/sql';
 import type { Logger } from '@radondb/runtime';
@@ -26,7 +28,7 @@ const INNODB = `SELECT
   (SELECT COUNT FROM information_schema.innodb_metrics WHERE NAME = 'lock_deadlocks') AS deadlocks`;
 
 export interface ServerMetricsParts {
-  readonly config: Pick<AgentConfig, 'directory' | 'tls'>;
+  readonly config: Pick<AgentConfig, 'directory' | 'tls' | 'link'>;
   /** Null while mysqld is down or known to hang. */
   readonly sql: () => Pick<MysqldSql, 'rows'> | null;
   readonly log: Logger;
@@ -52,12 +54,12 @@ export class ServerMetrics {
   }
 
   async #readCertificate(): Promise<readonly Sample[]> {
-    try {
-      const { validToDate } = new X509Certificate(await readFile(this.#parts.config.tls.certFile));
-      return [sampleOf('certificateExpiry', validToDate.getTime() / 1_000)];
-    } catch {
-      return [];
-    }
+    const { tls, link } = this.#parts.config;
+    const linkFile = link && join(link.folder, LINK_FILES.certificate);
+    return [
+      ...(await expiryOf('certificateExpiry', tls.certFile)),
+      ...(linkFile === undefined ? [] : await expiryOf('linkCertificateExpiry', linkFile)),
+    ];
   }
 
   async #readServer(): Promise<readonly Sample[]> {
@@ -101,6 +103,15 @@ export class ServerMetrics {
       this.#parts.log.debug({ error: String(error) }, 'cannot read the usage of the volume');
     }
     return samples;
+  }
+}
+
+async function expiryOf(key: MetricKey, file: string): Promise<readonly Sample[]> {
+  try {
+    const { validToDate } = new X509Certificate(await readFile(file));
+    return [sampleOf(key, validToDate.getTime() / 1_000)];
+  } catch {
+    return [];
   }
 }
 

@@ -3,6 +3,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { createPeerClient, TlsFiles } from '@radondb/agent-client';
+import { issueAuthority, validFor } from '../../../kube/src/x509/issue.ts';
 import { DEADLINE_MS, SILENT } from '../../../proxy/test/fakes.ts';
 import { eventually } from '../../../test/support/wait.ts';
 import { aMember } from './a-member.ts';
@@ -25,6 +26,20 @@ describe('TLS files', { skip: NO_OPENSSL }, () => {
     put(first);
     return { paths: { caFile, certFile, keyFile }, put, first, second };
   }
+
+  test('a valid certificate is kept until its successor has become valid', async (t) => {
+    const { paths } = aRotation('early', 'member/demo-0');
+    const files = new TlsFiles(paths, { pollMs: 3_600_000 });
+    t.after(() => files.close());
+    const before = files.current();
+    const laterMs = Date.now() + 300 * 86_400_000;
+    const { certificate, key } = await issueAuthority('early', validFor(86_400_000, laterMs));
+    writeFileSync(paths.certFile, certificate);
+    writeFileSync(paths.keyFile, key);
+    assert.deepEqual([await files.refresh(), files.current()], [false, before]);
+    t.mock.method(Date, 'now', () => laterMs);
+    assert.deepEqual([await files.refresh(), String(files.current().cert)], [true, certificate]);
+  });
 
   test('mismatched files are logged once and ignored until they match', async () => {
     const { paths, put, first, second } = aRotation('halfway', 'member/demo-0');

@@ -60,6 +60,44 @@ suite('the lag of a replica', () => {
     assert.equal(lagOf(replica), 0);
   });
 
+  test('does not include the difference between its clock and that of the primary', async (t) => {
+    const log = [found('A', 'B', 'C'), revoke(1), elect(1, 'A'), open(1)];
+    const { server, context, reaches } = await aMember(t, { name: 'C', log });
+    await reaches('following');
+    const seen = {
+      ...(await server.sql.observe()),
+      source: {},
+      receiver: 'ON',
+      applierRunning: true,
+    };
+    let [nowMs, written] = [1_000, 100];
+    const report = () =>
+      aHealth({ member: 'A', serving: 1, executed: String(gtids(`1:1-${written}`)) });
+    const replica = {
+      ...context,
+      clock: { monotonicMs: () => nowMs },
+      config: { ...context.config, maxLagMs: 30_000 },
+      health: { of: () => ({ health: report(), heardAtMs: nowMs }) },
+    };
+    const measure = (applied: number, lagMs: number) => {
+      nowMs += 200;
+      written += 1;
+      context.observed.observation = { ...seen, lagMs, executed: gtids(`1:1-${applied}`) };
+      updateLag(replica);
+      return lagOf(replica);
+    };
+    for (let round = 0; round < 3; round += 1) measure(written, 0);
+    assert.equal(measure(written, 45_005), 200);
+    assert.equal(isFreshEnough(replica), true);
+    // Pool warming and the search for blocking sessions read the observation.
+    assert.equal(context.observed.observation?.lagMs, 200);
+    assert.equal(measure(written, 5), 5);
+    const stuck = written - 1;
+    for (let round = 0; round < 200; round += 1) measure(stuck, 45_000 + 200 * round);
+    assert.equal(lagOf(replica), 40_200, 'real lag still counts');
+    assert.equal(isFreshEnough(replica), false);
+  });
+
   test('that is delayed by an hour is measured within 4%, and so is its excess', async (t) => {
     const { context, server, reaches } = await aMember(t);
     await reaches('following');

@@ -175,6 +175,8 @@ const memberReportSchema = Type.Object({
   dataDir: text,
   /** When the agent started; unix milliseconds. */
   startedAtMs: amount,
+  /** The member's time when it answered, in unix milliseconds. Agents before 0.5.0 omit it. */
+  clockMs: Type.Optional(amount),
   role: Type.Union([Type.Literal('primary'), Type.Literal('replica')]),
   voter: flag,
   state: memberStateSchema,

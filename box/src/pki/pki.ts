@@ -1,6 +1,12 @@
-import { mkdir } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509';
+import {
+  issueAuthority,
+  issueLeaf,
+  isSignedBy,
+  type KeyAndCertificate,
+  readCertificate,
+} from '@radondb/kube/x509';
 import { DataRefusedError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
@@ -15,6 +21,8 @@ export interface TlsFiles {
 /** The common name of the local user's certificate, which has the operator role at the agents. */
 export const OPERATOR = 'operator/local';
 
+const RENEW_MS = 365 * 86_400_000;
+
 /** Issues certificates from the CA of a data folder. Keys are readable only by their owner. */
 export interface Pki {
   member(name: string): Promise<TlsFiles>;
@@ -25,13 +33,13 @@ export interface Pki {
 export async function openPki(folder: string): Promise<Pki> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const caFile = join(folder, 'ca.crt');
-  const authority = await readOrIssue(caFile, join(folder, 'ca.key'), () =>
+  const authority = await readOrIssue(caFile, join(folder, 'ca.key'), null, () =>
     issueAuthority('RadonDB MySQL, local authority'),
   );
   const leaf = async (file: string, commonName: string, names: string[]): Promise<TlsFiles> => {
     const certFile = join(folder, `${file}.crt`);
     const keyFile = join(folder, `${file}.key`);
-    await readOrIssue(certFile, keyFile, () => issueLeaf(authority, commonName, names));
+    await readOrIssue(certFile, keyFile, authority, () => issueLeaf(authority, commonName, names));
     return { caFile, certFile, keyFile };
   };
   return {
@@ -41,18 +49,29 @@ export async function openPki(folder: string): Promise<Pki> {
   };
 }
 
+/** It must outlast this run, because it is read only at the start. */
+function isUsable(certificate: string, issuer: KeyAndCertificate | null): boolean {
+  const [own, signer] = [certificate, issuer?.certificate ?? certificate].map(readCertificate);
+  if (own === undefined || signer === undefined || !isSignedBy(own, signer)) return false;
+  const nowMs = Date.now();
+  return own.validFromDate.getTime() <= nowMs && nowMs + RENEW_MS < own.validToDate.getTime();
+}
+
 /** Writes the key first, so that a crash cannot leave a certificate without its key. */
 async function readOrIssue(
   certFile: string,
   keyFile: string,
+  issuer: KeyAndCertificate | null,
   make: () => Promise<KeyAndCertificate>,
 ): Promise<KeyAndCertificate> {
   const [certificate, key] = await Promise.all([readText(certFile), readText(keyFile)]);
-  if (certificate !== null && key !== null) return { certificate, key };
-  if (certificate !== null) {
+  if (certificate !== null && key !== null && isUsable(certificate, issuer))
+    return { certificate, key };
+  if (certificate !== null && key === null) {
     throw new DataRefusedError(`${keyFile} is missing, and ${certFile} is useless without it`);
   }
   const made = await make();
+  await rm(certFile, { force: true });
   await writeFileAtomic(keyFile, made.key, { mode: 0o600 });
   await writeFileAtomic(certFile, made.certificate);
   return made;

@@ -62,3 +62,23 @@ test('one certificate works for both the server and the client in mutual TLS', a
   const [answer] = await once(socket, 'data');
   assert.equal(String(answer), 'operator/local');
 });
+
+for (const days of [400, -4_000])
+  test(`certificates that were issued ${days} days from now are replaced`, async (t) => {
+    const folder = temporaryFolder(t);
+    t.mock.timers.enable({ apis: ['Date'], now: Date.now() + days * 86_400_000 });
+    await (await openPki(folder)).member('api-server');
+    t.mock.timers.reset();
+    const { ca, cert } = read(await (await openPki(folder)).member('api-server'));
+    const [authority, leaf] = [new X509Certificate(ca), new X509Certificate(cert)];
+    for (const { validFromDate, validToDate } of [authority, leaf])
+      assert.ok(+validFromDate < Date.now() && Date.now() < +validToDate);
+    assert.ok(leaf.verify(authority.publicKey));
+  });
+
+test('a certificate is replaced with its CA', async (t) => {
+  const folder = temporaryFolder(t);
+  rmSync((await (await openPki(folder)).member('webhook')).caFile);
+  const { ca, cert } = read(await (await openPki(folder)).member('webhook'));
+  assert.ok(new X509Certificate(cert).verify(new X509Certificate(ca).publicKey));
+});

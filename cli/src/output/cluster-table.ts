@@ -31,6 +31,7 @@ const NOTICES = [
   'ProxyReady',
   'ForeignKeysUnsafe',
   'ResourcesRefused',
+  'ClockSkew',
   'SecretsOutdated',
 ];
 

@@ -73,6 +73,7 @@ export function planCertificates(
     isSettled: now.isSettled,
     authority: readCertificate(signer, signer),
     hasNext: authority['next.crt'] !== undefined,
+    isNextEarly: now.ms < (facts(authority, 'next')?.notBeforeMs ?? now.ms),
     hasOld: authority['old.crt'] !== undefined,
     promoteAtMs: Date.parse(authority[STATE_KEYS.promoteAt] ?? '') || 0,
     rotation: now.rotation?.id === authority[STATE_KEYS.rotation] ? undefined : now.rotation,

@@ -33,6 +33,8 @@ export interface CertificateState {
   readonly nowMs: number;
   readonly authority: CertificateFacts | null;
   readonly hasNext: boolean;
+  /** A clock that was ahead has issued the next CA. */
+  readonly isNextEarly: boolean;
   readonly hasOld: boolean;
   /** The next CA must not sign before this time. */
   readonly promoteAtMs: number;
@@ -81,7 +83,9 @@ export function isUpToDate(decision: CertificateDecision): boolean {
 
 function authorityStep(state: CertificateState): AuthorityStep {
   const { authority, nowMs, hasNext, hasOld, isSettled, bundleIsCurrent } = state;
-  if (authority === null || nowMs >= authority.notAfterMs) return 'make';
+  if (authority === null || nowMs < authority.notBeforeMs || nowMs >= authority.notAfterMs)
+    return 'make';
+  if (state.isNextEarly) return 'add-next';
   const isLoadedByAll = isSettled && bundleIsCurrent;
   const isRequested = state.rotation !== undefined;
   if (hasNext)
@@ -95,7 +99,7 @@ function authorityStep(state: CertificateState): AuthorityStep {
 
 function isDue(leaf: Leaf, facts: CertificateFacts | null, nowMs: number): boolean {
   if (facts === null || !facts.isCurrent || isOld(facts, nowMs)) return true;
-  if (facts.commonName !== leaf.commonName) return true;
+  if (nowMs < facts.notBeforeMs || facts.commonName !== leaf.commonName) return true;
   return facts.names !== listed([...leaf.names, ...LOOPBACK_ADDRESSES]);
 }
 

@@ -43,4 +43,6 @@ export interface KindContext {
   readonly operator: OperatorSettings;
   /** Milliseconds since 1970. */
   readonly now: () => number;
+  /** Absent if the API server shares the controller's clock. */
+  readonly apiServerAheadMs?: () => number;
 }

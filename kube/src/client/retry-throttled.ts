@@ -12,6 +12,7 @@ const MIN_ATTEMPT_MS = 1_000;
 export function retryThrottled(transport: Transport): Transport {
   return {
     open: (request) => transport.open(request),
+    serverAheadMs: () => transport.serverAheadMs(),
     close: () => transport.close(),
     async send(request) {
       const deadline = performance.now() + request.timeoutMs;

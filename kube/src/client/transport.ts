@@ -39,6 +39,11 @@ export interface Transport {
    * or destroy the response.
    */
   open(request: TransportRequest): Promise<IncomingMessage>;
+  /**
+   * How far the server's clock is ahead of ours, according to its last answer. It is rounded to
+   * minutes, because the header has only seconds and an answer can be late.
+   */
+  serverAheadMs(): number;
   close(): void;
 }
 
@@ -48,6 +53,7 @@ const ANSWER_LIMIT_BYTES = 64 * 1024 * 1024;
  * Further requests are queued, so that a thousand reconciles do not open a thousand connections.
  */
 const MAX_SOCKETS = 64;
+const MINUTE_MS = 60_000;
 
 export function createTransport(connection: KubeConnection): Transport {
   return new NodeTransport(connection);
@@ -60,6 +66,9 @@ class NodeTransport implements Transport {
   /** Short requests share keep-alive connections. Each watch has its own. */
   #agents: { readonly tls: string; readonly calls: HttpAgent; readonly watches: HttpAgent } | null =
     null;
+
+  /** The server's time at `performance.now()` 0, so that a jump of our clock shows at once. */
+  #serverOriginMs: number | null = null;
 
   constructor(connection: KubeConnection) {
     this.#connection = connection;
@@ -76,6 +85,8 @@ class NodeTransport implements Transport {
 
   async #sendOnce(request: TransportRequest, deadline: number): Promise<TransportAnswer> {
     const response = await this.#open(request, deadline, 'calls');
+    const dateMs = Date.parse(response.headers.date ?? '');
+    if (!Number.isNaN(dateMs)) this.#serverOriginMs = dateMs - performance.now();
     const text = await readBody(request, response, deadline);
     const retryAfter = Number(response.headers['retry-after'] ?? Number.NaN);
     return {
@@ -99,6 +110,12 @@ class NodeTransport implements Transport {
     if (this.#connection.isForPerson === true) await this.#credentials(request, null);
     else if (earlier !== undefined) return earlier;
     return performance.now() + request.timeoutMs;
+  }
+
+  serverAheadMs(): number {
+    if (this.#serverOriginMs === null) return 0;
+    const aheadMs = this.#serverOriginMs + performance.now() - Date.now();
+    return Math.abs(aheadMs) < MINUTE_MS ? 0 : Math.round(aheadMs / MINUTE_MS) * MINUTE_MS;
   }
 
   close(): void {

@@ -67,6 +67,9 @@ export function decideCertificateStep(
   if (nowMs >= authority.validToDate.getTime()) {
     return { do: 'start', why: 'the authority has expired' };
   }
+  if (nowMs < authority.validFromDate.getTime()) {
+    return { do: 'start', why: 'the authority is not valid yet' };
+  }
   // A CA without its key cannot sign, but its leaf stays valid until it is replaced.
   const signer = readPair(secret[SECRET_KEYS.authority], secret[SECRET_KEYS.authorityKey]);
   const leaf = readPair(secret[SECRET_KEYS.certificate], secret[SECRET_KEYS.key]);
@@ -101,6 +104,7 @@ function whyUnusable(
   if (leaf === undefined) return 'there is no usable leaf';
   if (!isSignedBy(leaf.x509, authority)) return 'the leaf is not signed by this authority';
   if (nowMs >= leaf.notAfterMs) return 'the leaf has expired';
+  if (nowMs < leaf.notBeforeMs) return 'the leaf is not valid yet';
   const missing = names.filter((name) => !isValidFor(leaf.x509, name));
   return missing.length === 0 ? undefined : `the leaf is not valid for ${missing.join(', ')}`;
 }
@@ -154,7 +158,7 @@ function nextAuthorityStep(
   times: CertificateTimes,
 ): CertificateStep {
   const next = readPair(secret[SECRET_KEYS.nextAuthority], secret[SECRET_KEYS.nextAuthorityKey]);
-  if (next === undefined || nowMs >= next.notAfterMs) {
+  if (next === undefined || nowMs < next.notBeforeMs || nowMs >= next.notAfterMs) {
     return { do: 'make-next-authority', why: 'the next authority is invalid or has expired' };
   }
   const sinceMs = parsePastTime(secret[SECRET_KEYS.nextTrustedSince], nowMs);

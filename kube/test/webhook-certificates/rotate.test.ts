@@ -308,3 +308,21 @@ describe('competing writers', () => {
     await assert.rejects(world.rotate(), RotationUnsettledError);
   });
 });
+
+describe('a clock that was ahead', () => {
+  for (const days of [70, 2_600, 4_000])
+    it(`by ${days} days leaves no certificate that is not valid yet`, async () => {
+      const world = await aStartedWorld();
+      // The verifier refuses all of them anyway.
+      world.store.afterWrite = () => {};
+      world.nowMs += days * DAY_MS;
+      await world.rotate();
+      world.nowMs = START_MS;
+      for (let round = 0; round < 3; round += 1) {
+        await world.rotate();
+        for (const key of ['certificate', 'authority'] as const)
+          assert.ok(+new X509Certificate(world.read(key)).validFromDate <= world.nowMs, key);
+        world.nowMs += DEFAULT_CERTIFICATE_TIMES.serveSettleMs;
+      }
+    });
+});

@@ -2,6 +2,7 @@
 
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { currentPrimaryship, delayOf } from '../../core/cluster-log.ts';
+import { isStandby } from '../../core/site.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { isLead, servingEpoch } from '../roles.ts';
 import type { PrimaryReport } from './state.ts';
@@ -38,6 +39,10 @@ export function updateLag(context: MemberContext): void {
   const ageMs = (mark: PrimaryReport | undefined): number => nowMs - (mark?.atMs ?? nowMs);
   const isDue = latest !== null && ageMs(ahead.at(-1)) >= ageMs(ahead[0]) * RESOLUTION;
   replicaState.recordLag(upToDateAtMs, isDue ? [...ahead, latest] : ahead);
+  // The server's lag is the difference of two clocks, so it must not exceed what was measured on one.
+  // On a standby, it includes the lag of the link, which the lead's reports do not show.
+  if (latest !== null && upToDateAtMs !== null && !isStandby(context.cluster.state))
+    observed.limitLag(nowMs - upToDateAtMs);
 }
 
 /** Returns null unless a serving primary has reported recently. */

@@ -176,6 +176,7 @@ export function describeMember(
     mysqldPid: server.pid,
     dataDir: config.directory,
     startedAtMs: extras.startedAtMs,
+    clockMs: context.clock.unixMs(),
     role: current?.primary === config.member ? 'primary' : 'replica',
     voter: state.config.voters.includes(config.member),
     state: serving !== null ? 'primary' : member.state === 'primary' ? 'fenced' : member.state,

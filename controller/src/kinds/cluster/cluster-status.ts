@@ -33,6 +33,7 @@ import { describeIgnoredFallback } from './read-fallback.ts';
 import { memberSelector } from './resources/metadata.ts';
 import { describeStep, type RolloutStep } from './rollout.ts';
 import { describeIgnoredBlockers } from './status/blocking-sessions.ts';
+import { clockConditions } from './status/clocks.ts';
 import { failedAgentConditions } from './status/failed-agents.ts';
 import { foreignKeyConditions } from './status/foreign-keys.ts';
 import { initSqlConditions } from './status/init-sql.ts';
@@ -162,6 +163,7 @@ function conditions(
     ...(input.problems.length === 0 && input.cluster
       ? migrationConditions(migration, input.cluster, drafts)
       : []),
+    ...clockConditions(observation),
     ...controllerConditions(input),
     ...withIgnoredFields(input),
     ...withoutLogs(input),

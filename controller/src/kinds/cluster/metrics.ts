@@ -13,6 +13,7 @@ import { STORAGE_CONDITIONS } from './storage/reasons.ts';
 const TYPES: readonly string[] = [
   ...Object.values(STORAGE_CONDITIONS),
   T.autoscaling,
+  T.clockSkew,
   T.maintenancePending,
   T.outOfMemory,
   T.primaryPlaced,

@@ -43,6 +43,9 @@ export interface Observation {
   readonly admitted?: ReadonlyMap<string, Admitted>;
   /** The report of each member that has a pod, or null if it did not answer. */
   readonly reports: ReadonlyMap<string, MemberReport | null>;
+  /** How far the clocks of the members that report theirs are ahead of the controller's. */
+  readonly membersAheadMs?: ReadonlyMap<string, number>;
+  readonly apiServerAheadMs?: number;
   readonly operator: OperatorSettings;
   /** New pods get the agent image that the cluster already has, and not the operator's. */
   readonly keepsAgentImage?: boolean;

@@ -39,6 +39,7 @@ import { proxyPolicyName } from './resources/proxy.ts';
 import { copyAccountName } from './resources/service-account.ts';
 import { observeBootstrap } from './restore/observe-bootstrap.ts';
 import { observeZones } from './roles/observe-zones.ts';
+import { aheadMsOf } from './status/clocks.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
 import { observeSnapshots } from './storage/observe-snapshots.ts';
 import { observeServerSource } from './tls/observe.ts';
@@ -61,6 +62,7 @@ export interface ObserveDeps {
   readonly proxyPods?: ProxyPods;
   /** Unix milliseconds. */
   readonly now: () => number;
+  readonly apiServerAheadMs?: () => number;
 }
 
 /** @throws the signal's reason */
@@ -76,6 +78,7 @@ export async function observe(
   const seen: Observation = {
     nowMs,
     now: new Date(nowMs).toISOString(),
+    apiServerAheadMs: deps.apiServerAheadMs?.() ?? 0,
     cluster,
     objects,
     reports: new Map(),
@@ -90,6 +93,7 @@ export async function observe(
     ...(await observeZones(deps.client, { cluster, objects, nowMs }, signal)),
   };
   const before = (cluster['status'] as MysqlClusterStatus | undefined)?.primary;
+  const askedAtMs = deps.now();
   const reports = await Promise.all(
     possibleMembers(cluster.metadata.name)
       .filter((name) => objects.has(objectKey('Pod', name)))
@@ -106,9 +110,17 @@ export async function observe(
       }),
   );
   signal.throwIfAborted();
+  const answeredAtMs = deps.now();
+  const membersAheadMs = new Map(
+    reports.flatMap(([name, report]) =>
+      report?.clockMs === undefined
+        ? []
+        : [[name, aheadMsOf(report.clockMs, askedAtMs, answeredAtMs)] as const],
+    ),
+  );
   const snapshots = await observeSnapshots(deps, seen, signal);
   const copy = await observeCopy(deps, seen, signal);
-  const answered = { ...seen, ...snapshots, ...copy, reports: new Map(reports) };
+  const answered = { ...seen, ...snapshots, ...copy, reports: new Map(reports), membersAheadMs };
   const asking = { ...deps, targetOf: (member: string) => targetOf(seen, member) };
   return { ...answered, ...(await observeUpgrade(asking, answered, signal)) };
 }

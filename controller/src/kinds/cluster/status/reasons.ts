@@ -21,6 +21,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   outOfMemory: 'OutOfMemory',
   /** Present only while the API server refuses an object of the cluster. */
   resourcesRefused: 'ResourcesRefused',
+  /** Present only while the clock of a member or of the API server differs from the controller's. */
+  clockSkew: 'ClockSkew',
   foreignKeysUnsafe: 'ForeignKeysUnsafe',
   /** A change waits for the maintenance window. */
   maintenancePending: 'MaintenancePending',
@@ -60,6 +62,8 @@ export const CONTROLLER_REASONS = Object.freeze({
   majorityOnOneNode: 'MajorityOnOneNode',
   /** SharedZone: the voters in the other zones are no majority. */
   majorityInOneZone: 'MajorityInOneZone',
+  /** ClockSkew: the message names each clock and its difference. */
+  clocksDiffer: 'ClocksDiffer',
   /** MemoryLow: mysqld, the agent and its workers together can exceed the limit. */
   noRoomForWorkers: 'NoRoomForWorkers',
   /** OutOfMemory: the kernel killed mysqld or its container. */

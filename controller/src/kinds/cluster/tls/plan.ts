@@ -31,6 +31,7 @@ import { recordsOf } from '../operations/plan.ts';
 import { rotationIdOf } from '../operations/rotate-ca.ts';
 import { podFacts } from '../pod-facts.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
+import { mayIssueCertificates } from '../status/clocks.ts';
 import { type TlsState, tlsStateOf } from '../tls-state.ts';
 import { peerCaOf } from './peer-ca.ts';
 import { planPublication } from './publish.ts';
@@ -104,7 +105,8 @@ export function planTls(
   const isDue = !isUpToDate(decision) || !isStored || server !== 'keep' || hasNewPeerCa;
   return {
     ...state,
-    actions: isDue ? [renewal, ...eventsOf(decision, server)] : [],
+    actions:
+      isDue && mayIssueCertificates(observation) ? [renewal, ...eventsOf(decision, server)] : [],
     background: isDue ? [] : planPublication(observation, owner, names, state),
     isBusy,
     podRevision: authority === null || files === null ? null : podRevision,
