@@ -402,6 +402,24 @@ spec:
             summary: The certificate of the webhook in {{ $labels.namespace }} expires in {{ $value | humanizeDuration }}
             description: After it expires, clusters cannot be created or changed. Run kubectl radondb doctor and check the log of the controller.
             runbook: docs/runbook/server.md#radondbwebhookcertificateexpires
+        - alert: RadonDBLinkCertificateExpires
+          expr: min by (namespace, cluster, mysql_cluster) (radondb_link_certificate_expiry_timestamp_seconds) - time() < 90 * 86400
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: The certificate that links {{ $labels.namespace }}/{{ $labels.mysql_cluster }} to its other site expires in {{ $value | humanizeDuration }}
+            description: After it expires, the standby stops at its next reconnect. Run radondb site pair with --secrets-only and --renew.
+            runbook: docs/runbook/server.md#radondblinkcertificateexpires
+        - alert: RadonDBClockSkew
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="ClockSkew"}) == 1
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: The clocks of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} differ
+            description: Timestamps in the data and restores to a time can be wrong. Run kubectl radondb status to see which clock differs.
+            runbook: docs/runbook/server.md#radondbclockskew
         - alert: RadonDBOutOfMemory
           expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="OutOfMemory"}) == 1
           labels:

@@ -2551,6 +2551,16 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                        annotations:
+                          type: object
+                          maxProperties: 64
+                          description: Annotations for the pods. They override those of spec.pod and of the operator.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                          additionalProperties:
+                            type: string
+                            maxLength: 16384
                         storageClassName:
                           type: string
                           minLength: 1
