@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 51f8eca5c43a37bd
+    radondb.com/applied: a7f6d97662d78749
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -22,7 +22,7 @@ spec:
   selector:
     app.kubernetes.io/name: mysql
     radondb.com/cluster: demo
-    app.kubernetes.io/managed-by: radondb-mysql
+    app.kubernetes.io/instance: demo
   ports:
     - name: primary
       port: 3306

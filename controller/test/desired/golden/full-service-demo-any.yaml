@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     cloud/internal: "true"
-    radondb.com/applied: 7751f6d57d74185d
+    radondb.com/applied: e9e46c06ff3993ed
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -23,7 +23,7 @@ spec:
   selector:
     app.kubernetes.io/name: mysql
     radondb.com/cluster: demo
-    app.kubernetes.io/managed-by: radondb-mysql
+    app.kubernetes.io/instance: demo
   ports:
     - name: primary
       port: 3306
