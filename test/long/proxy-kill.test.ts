@@ -175,7 +175,7 @@ function withoutTermination() {
     await bystander.ping();
     await killer.query(`KILL ${await idOf(moved)}`);
     await moved.ended;
-    await killer.execute('KILL ?', [id]);
+    await killer.query(`KILL ${id} + 0`);
     await bystander.ended;
   });
 

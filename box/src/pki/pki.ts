@@ -1,9 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  isSignedBy,
   issueAuthority,
   issueLeaf,
-  isSignedBy,
   type KeyAndCertificate,
   readCertificate,
 } from '@radondb/kube/x509';
