@@ -20,7 +20,8 @@ test('the endpoint is enabled and disabled without a restart, even of older agen
   world.spec({ ...ON, routing: { binlog: { type: 'NodePort', annotations: { team: 'data' } } } });
   await converge(world);
   const { spec, metadata } = world.get(SERVICES, 'demo-binlog');
-  assert.deepEqual(spec.selector, world.get(SERVICES, 'demo-primary').spec.selector);
+  const { selector } = world.get(SERVICES, 'demo-primary').spec;
+  assert.deepEqual(spec.selector, { ...selector, 'app.kubernetes.io/instance': 'demo' });
   assert.deepEqual([spec.type, metadata.annotations.team], ['NodePort', 'data']);
   assert.deepEqual([spec.ports[0].port, spec.ports[0].targetPort], [3306, 6449]);
   assert.deepEqual([configOf(world).binlogEndpoint, isAdmitted()], [true, true]);

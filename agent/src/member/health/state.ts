@@ -41,9 +41,8 @@ export class ObservedState {
     this.lastDdl = observation === null ? [] : [...this.lastDdl.slice(-3), observation.ddl];
   }
 
-  limitLag(mostMs: number): void {
-    const seen = this.observation;
-    if (seen !== null && (seen.lagMs ?? 0) > mostMs) this.observation = { ...seen, lagMs: mostMs };
+  replaceLag(lagMs: number): void {
+    this.observation &&= { ...this.observation, lagMs };
   }
 
   /** Call it before `record`. Commits are blocked if some wait and `gtid_executed` has not grown. */

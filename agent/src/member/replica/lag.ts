@@ -39,10 +39,22 @@ export function updateLag(context: MemberContext): void {
   const ageMs = (mark: PrimaryReport | undefined): number => nowMs - (mark?.atMs ?? nowMs);
   const isDue = latest !== null && ageMs(ahead.at(-1)) >= ageMs(ahead[0]) * RESOLUTION;
   replicaState.recordLag(upToDateAtMs, isDue ? [...ahead, latest] : ahead);
-  // The server's lag is the difference of two clocks, so it must not exceed what was measured on one.
-  // On a standby, it includes the lag of the link, which the lead's reports do not show.
-  if (latest !== null && upToDateAtMs !== null && !isStandby(context.cluster.state))
-    observed.limitLag(nowMs - upToDateAtMs);
+  limitLag(context);
+}
+
+/**
+ * The server's lag is the difference of two clocks, so it must not exceed what was measured on one.
+ * Call it for each new observation.
+ */
+export function limitLag(
+  context: Needs<'clock' | 'cluster' | 'health' | 'observed' | 'replicaState'>,
+): void {
+  const staleMs = staleForMs(context);
+  // On a standby, the server's lag includes that of the link, which the lead's reports do not show.
+  if (staleMs === null || isStandby(context.cluster.state)) return;
+  if ((context.observed.observation?.lagMs ?? 0) <= staleMs) return;
+  if (latestReport(context, context.clock.monotonicMs()) !== null)
+    context.observed.replaceLag(staleMs);
 }
 
 /** Returns null unless a serving primary has reported recently. */

@@ -17,7 +17,7 @@ import type { TaskReport } from '../../tasks/task.ts';
 import type { Needs } from '../context.ts';
 import type { Member } from '../member.ts';
 import type { MigrationContext } from '../migration/state.ts';
-import { excessLagOf } from '../replica/lag.ts';
+import { excessLagOf, limitLag } from '../replica/lag.ts';
 import { writeServiceWait } from '../replica/read-access.ts';
 import { readStateOf } from '../replica/read-state.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';
@@ -65,6 +65,7 @@ export class Monitor implements MetricsAppDeps {
     if (canAnswer(context)) {
       // Callers compare GTID sets, so read them again. A slow server is reported as last seen.
       observed.record(await server.sql.observe(500).catch(() => observed.observation));
+      limitLag(context);
     }
     const link = this.#parts.link?.();
     const own = describeMember(context, member, {

@@ -105,7 +105,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     const actions = backoff.isDue(key, observation.nowMs)
       ? plan.actions
       : plan.actions.filter((action) => action.do !== 'switchover');
-    const { status, failures } = await act(
+    const { status, failure } = await act(
       deps,
       observation,
       { actions, status: wanted },
@@ -118,10 +118,10 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       writtenAt.set(key, observation.nowMs);
     }
     // Backups and accounts do not depend on a refused object.
-    if (!failures.every(isDenial)) throw failures[0];
+    if (failure !== null && !isDenial(failure)) throw failure;
     await deps.backups?.maintain(cluster, status, signal);
     const busy = [await deps.accounts?.run(observation, status, signal), await copying?.act()];
-    if (failures.length > 0) throw failures[0];
+    if (failure !== null) throw failure;
     return requeue(deps, plan, busy.includes(true));
   };
 }
@@ -146,15 +146,15 @@ async function act(
   { actions, status }: Pick<Plan, 'actions' | 'status'>,
   record: ApplyDeps['record'],
   signal: AbortSignal,
-): Promise<{ readonly status: MysqlClusterStatus; readonly failures: readonly unknown[] }> {
+): Promise<{ readonly status: MysqlClusterStatus; readonly failure: Error | null }> {
   const refused = new Map<string, string>();
   const now = (): string => new Date(nowMs()).toISOString();
   const deps = { client, members, record, now, admitted: observation.admitted, refused };
-  const failures = await applyActions(deps, observation, actions, signal).then(
-    () => [],
-    (error: unknown) => [error],
+  const failure = await applyActions(deps, observation, actions, signal).then(
+    () => null,
+    (error: unknown) => (error instanceof Error ? error : new Error(String(error))),
   );
-  return { status: withRefusals(observation, status, refused, failures.length === 0), failures };
+  return { status: withRefusals(observation, status, refused, failure === null), failure };
 }
 
 /** The Secrets of a copy are written before the actions, which can fail or take long. */
