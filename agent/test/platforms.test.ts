@@ -29,6 +29,20 @@ test("a new cluster's mysqld is sized by the limits of its container", () => {
   assert.equal(placeIn('127.0.0.1', { RADONDB_INSTALL: 'link' }).limits, undefined);
 });
 
+test('without a CPU limit, the threads follow the request and not the node', () => {
+  const cluster = {
+    members: [{ name: 'demo-0', serverId: 1, host: 'demo-0.demo' }],
+    ports: MEMBER_PORTS,
+    mysql: { version: '9.7', config: {}, memoryBytes: null },
+    defaultsVersion: 6,
+  };
+  const threads = (voters, limits = {}) =>
+    /read_io_threads = (\d+)/.exec(
+      podMyCnf({ ...cluster, cpuRequests: { voters } }, { ...placeIn('10.96.0.1'), limits }),
+    )?.[1];
+  assert.deepEqual([threads(1), threads(24), threads(1, { processors: 16 })], ['4', '12', '8']);
+});
+
 test('a container that restarts before its pod gets more memory stays within its old limit', () => {
   const sized = (gibibytes) => ({
     members: [{ name: 'demo-0', serverId: 1, host: 'demo-0.demo' }],

@@ -241,6 +241,7 @@ const clusterConfigSchema = Type.Object({
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
   sites: Type.Optional(siteSettingsSchema),
   migrates: Type.Optional(Type.Boolean()),
+  cpuRequests: Type.Optional(Type.Object({ voters: Type.Integer(), readers: Type.Integer() })),
   fromSnapshot: Type.Optional(Type.Array(textSchema)),
   backup: Type.Optional(backupConfigSchema),
   restartRevision: Type.String(),

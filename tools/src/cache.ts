@@ -72,7 +72,7 @@ export async function prepareCache(cacheDir: string): Promise<void> {
     throw new ToolMissingError({ code: 'cache-not-writable', problem, cause });
   }
   const disk = await statfs(cacheDir);
-  const free = disk.bavail * disk.bsize;
+  const free = disk.bavail * (disk.frsize || disk.bsize);
   if (free >= NEEDED_BYTES) return;
   throw new ToolMissingError({
     code: 'disk-full',

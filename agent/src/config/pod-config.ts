@@ -110,6 +110,7 @@ export function podMyCnf(cluster: ClusterConfig, place: PodEnvironment): string 
   const planned = declared ?? limits?.memoryBytes ?? null;
   // While a restart waits for the maintenance window, the ConfigMap is newer than the pod's limit.
   const memoryBytes = planned && Math.min(planned, place.limits?.memoryBytes ?? planned);
+  const processors = limits?.processors ?? cluster.cpuRequests?.[isReader ? 'readers' : 'voters'];
   // Any voter can become the primary, which runs the archiver and the binlog endpoint.
   const workers = {
     archiver: !isReader && cluster.backup?.archive.enabled === true,
@@ -135,7 +136,7 @@ export function podMyCnf(cluster: ClusterConfig, place: PodEnvironment): string 
     tls: tlsOf(place),
     logFile: null,
     ...(memoryBytes === null ? {} : { resources: { memoryBytes, reservedMib: reserved } }),
-    ...(limits?.processors && { processors: limits.processors }),
+    ...(processors && { processors }),
     othersMemoryBytes: [cluster.mysql, ...(cluster.readers ? [cluster.readers] : [])].map(
       (group) => group.memoryBytes,
     ),

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { wholeNumber } from '@radondb/api/my-cnf';
-import { type MysqldProcess, runServer, stopServer } from '@radondb/mysql/server';
+import { FEW_THREADS, type MysqldProcess, runServer, stopServer } from '@radondb/mysql/server';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { containerLimits } from '../config/container-limits.ts';
 import { removeInitFile, withInitStatements } from './init-file.ts';
@@ -55,6 +55,7 @@ export async function isolated<Context extends ServerContext, T>(
         `--log-error=${layout.cloneLog}`,
         `--innodb-buffer-pool-size=${(await poolBytes(config)).isolated}`,
         '--innodb-buffer-pool-instances=1',
+        ...FEW_THREADS,
         '--innodb-buffer-pool-load-at-startup=OFF',
         '--innodb-buffer-pool-dump-at-shutdown=OFF',
       ],

@@ -36,6 +36,8 @@ export interface VersionedDefaults {
   readonly onSlowDisk: boolean;
   /** The default of `spec.ha.memoryGuard`. */
   readonly memoryGuard: boolean;
+  /** Whether mysqld without a CPU limit sizes its threads for its CPU request, not for the node. */
+  readonly threadsFollowRequest: boolean;
   /** The default of `spec.sites.staleReads`. */
   readonly staleReads: boolean;
   /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
@@ -71,6 +73,7 @@ const FIRST: VersionedDefaults = {
   immediateOnCrash: false,
   onSlowDisk: false,
   memoryGuard: false,
+  threadsFollowRequest: false,
   staleReads: true,
   openNetworkPolicy: true,
   platformDefaults: false,
@@ -102,6 +105,7 @@ const SECOND: VersionedDefaults = {
   immediateOnCrash: false,
   onSlowDisk: false,
   memoryGuard: false,
+  threadsFollowRequest: false,
   staleReads: true,
   openNetworkPolicy: false,
   platformDefaults: true,
@@ -145,6 +149,7 @@ const SIXTH: VersionedDefaults = {
   ...FIFTH,
   onSlowDisk: true,
   memoryGuard: true,
+  threadsFollowRequest: true,
 };
 
 const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH];

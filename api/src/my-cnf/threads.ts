@@ -1,6 +1,6 @@
 /**
  * mysqld derives these from the processors of the node, whatever its CPU limit. They are its own
- * formulas, applied to the limit.
+ * formulas, applied to the limit or the request.
  */
 export function threadSettings(
   processors?: number,

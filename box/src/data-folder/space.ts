@@ -1,6 +1,6 @@
-import { statfs } from 'node:fs/promises';
 import { formatBytes } from '@radondb/api';
 import { MachineError } from '@radondb/runtime/command';
+import { spaceOf } from '@radondb/runtime/files';
 
 const MIB = 1024 * 1024;
 /** The initial space for a member: an empty server, its redo log, binlogs and room to grow. */
@@ -9,8 +9,7 @@ export const BYTES_PER_MEMBER = 1024 * MIB;
 /** @throws MachineError when the file system of `path` has no room for that many new members. */
 export async function requireSpace(path: string, newMembers: number): Promise<void> {
   if (newMembers === 0) return;
-  const { bavail, bsize } = await statfs(path);
-  const free = bavail * bsize;
+  const { freeBytes: free } = await spaceOf(path);
   const needed = newMembers * BYTES_PER_MEMBER;
   if (free >= needed) return;
   throw new MachineError(

@@ -156,6 +156,14 @@ suite('versioned defaults', () => {
     assert.equal(configOf(await anEarlierCluster()).readFallback, undefined);
   });
 
+  test('only a new cluster tells its members their CPU request', async () => {
+    const world = await aRunningCluster();
+    world.spec({ mysql: { resources: { requests: { cpu: '2500m' } } } });
+    await converge(world);
+    assert.equal(configOf(world).cpuRequests.voters, 3);
+    assert.equal(configOf(await anEarlierCluster()).cpuRequests, undefined);
+  });
+
   test('only a new cluster warms its replicas, and changing that restarts nothing', async () => {
     for (const [make, byDefault] of [
       [aRunningCluster, true],

@@ -1,6 +1,7 @@
 export * from './leftover.ts';
 export * from './log-tail.ts';
 export * from './mysqld-process.ts';
+export * from './native-aio.ts';
 export * from './private-server.ts';
 export * from './progress.ts';
 export * from './rolled-back.ts';

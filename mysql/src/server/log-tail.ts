@@ -7,6 +7,8 @@ const TAIL_LINES = 12;
 export const DAMAGED =
   'The data directory is corrupt. Do not delete it: this member can be rebuilt from a clone.';
 
+export const NO_AIO = 'The node has no asynchronous I/O contexts left: raise fs.aio-max-nr.';
+
 const PORT_IN_USE = 'A port is in use by another process.';
 const DATA_IN_USE = 'Another mysqld is using this data directory.';
 /** Hints that blame another process, not this server's settings or data. */
@@ -14,6 +16,7 @@ export const IN_USE: ReadonlySet<string | null> = new Set([PORT_IN_USE, DATA_IN_
 
 /** Patterns in the error log, with advice for the user. The first match wins. */
 const HINTS: readonly (readonly [RegExp, string])[] = [
+  [/io_setup\(\)|Cannot initialize AIO/u, NO_AIO],
   [
     /Can't start server: Bind on TCP\/IP port|Address already in use|Do you already have another mysqld/iu,
     PORT_IN_USE,

@@ -2,6 +2,7 @@ import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { setPriority } from 'node:os';
+import { lacksNativeAio, SIMULATED_AIO } from './native-aio.ts';
 
 /** The part of an AgentConfig that is needed to start mysqld. */
 export interface MysqldProgram {
@@ -57,7 +58,9 @@ export async function spawnMysqld(
   logFile: string,
 ): Promise<MysqldProcess> {
   const { command, setpriv } = config.mysqld;
-  const own = [...command.args, ...args];
+  // An initialization cannot be repeated in the same directory, and it does little I/O.
+  const isSimulated = lacksNativeAio() || args.includes('--initialize-insecure');
+  const own = [...command.args, ...args, ...(isSimulated ? [SIMULATED_AIO] : [])];
   const isGuarded = config.memoryGuard === true && config.memoryLimitBytes !== undefined;
   const log = await open(logFile, 'a', 0o640);
   try {

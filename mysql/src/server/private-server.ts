@@ -37,6 +37,13 @@ export const REPLAY_SETTINGS = [
   'ngram_token_size',
 ] as const;
 
+/** mysqld would size these for all processors of the node. */
+export const FEW_THREADS = [
+  '--innodb-read-io-threads=4',
+  '--innodb-parallel-read-threads=4',
+  '--innodb-log-writer-threads=OFF',
+] as const;
+
 export interface Workplace extends MysqldProgram {
   /** What this installation of mysqld needs at every start. */
   readonly serverArgs: readonly string[];
@@ -157,6 +164,7 @@ function argsOf(place: Workplace, options: ServerOptions): string[] {
     '--loose-sha256-password-auto-generate-rsa-keys=OFF',
     '--caching-sha2-password-auto-generate-rsa-keys=OFF',
     '--innodb-redo-log-capacity=32M',
+    ...FEW_THREADS,
     '--innodb-buffer-pool-load-at-startup=OFF',
     ...DATA_SETTINGS.flatMap((name) => (name in settings ? [`--${name}=${settings[name]}`] : [])),
     ...args,

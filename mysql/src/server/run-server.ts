@@ -3,6 +3,7 @@ import { messageOf } from '@radondb/runtime';
 import { MysqlUnreachableError } from '../client/errors.ts';
 import { logSize, readLogTail } from './log-tail.ts';
 import { type MysqldProcess, type MysqldProgram, spawnMysqld } from './mysqld-process.ts';
+import { withAioFallback } from './native-aio.ts';
 import { watchProgress, writtenBytes } from './progress.ts';
 import { RecoveryProgress } from './recovery-progress.ts';
 import { MysqldStartError } from './start-error.ts';
@@ -25,7 +26,12 @@ const EARLY_MS = 2;
  * and reaped before this rejects.
  * @throws MysqldStartError with the last lines of the log
  */
-export async function runServer(options: {
+export async function runServer(options: RunOptions): Promise<MysqldProcess> {
+  // A caller that follows the process has seen it exit, and must repeat its whole start.
+  return options.onSpawn ? await runOnce(options) : await withAioFallback(() => runOnce(options));
+}
+
+interface RunOptions {
   readonly config: MysqldProgram;
   readonly args: readonly string[];
   readonly logFile: string;
@@ -38,7 +44,9 @@ export async function runServer(options: {
   /** Describes the phase of a start that takes more than a few seconds. */
   readonly onProgress?: ((description: string) => void) | undefined;
   readonly connect: (deadlineMs: number) => Promise<void>;
-}): Promise<MysqldProcess> {
+}
+
+async function runOnce(options: RunOptions): Promise<MysqldProcess> {
   const { config, args, logFile, deadlineMs, signal } = options;
   signal.throwIfAborted();
   const logStart = await logSize(logFile);

@@ -116,7 +116,7 @@ async function requireSpace(
       ? undefined
       : await requireSpace(dirname(folder), needed, missing);
   }
-  const free = disk.bavail * disk.bsize;
+  const free = disk.bavail * (disk.frsize || disk.bsize);
   if (free >= needed) return;
   const mebibytes = (bytes: number) => `${Math.floor(bytes / 1024 ** 2)} MiB`;
   const problem = `${folder} has ${mebibytes(free)} free and ${mebibytes(needed)} are needed to build ${missing.join(', ')}`;

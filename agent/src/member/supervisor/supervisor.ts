@@ -3,6 +3,7 @@
  * when a start, a stop or the relay log gate fails, and reports that through `onKill`.
  */
 
+import { lacksNativeAio } from '@radondb/mysql/server';
 import type { DisconnectionReason } from '@radondb/api/agent-protocol';
 import type { Clock, Logger } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
@@ -165,6 +166,14 @@ export class MysqldSupervisor {
     await this.#recordRelayLogSync(wasOnDisk);
     this.forgetStartFailure();
     findings.clear('MysqldStarts');
+    if (lacksNativeAio())
+      findings.report({
+        type: 'SimulatedAio',
+        status: 'True',
+        reason: 'NativeAioUnavailable',
+        message:
+          'mysqld runs without native asynchronous I/O, which is slower under load: raise fs.aio-max-nr on its node, and restart the member',
+      });
   }
 
   recordStartFailure(message: string): void {

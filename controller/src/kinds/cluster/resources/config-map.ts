@@ -8,6 +8,7 @@ import {
   NOT_COPIED,
   PASSWORDS_ANNOTATION,
   readQuantity,
+  versionedDefaults,
 } from '@radondb/api';
 import type { ConfigureRequest, HaSettings } from '@radondb/api/agent-protocol';
 import { splitConfig, splitConfigAsOldAgent } from '@radondb/api/my-cnf';
@@ -84,12 +85,19 @@ function withoutRevisions(
     ...(model.sites && { sites: siteSettings(model.sites, model) }),
     ...(model.migrates && { migrates: true }),
     ...(model.fromSnapshot?.length ? { fromSnapshot: model.fromSnapshot } : {}),
+    ...(versionedDefaults(model.defaultsVersion).threadsFollowRequest && {
+      cpuRequests: { voters: coresOf(model.resources), readers: coresOf(readers?.resources) },
+    }),
     mysql: {
       version: model.mysql.version,
       config: model.mysql.config,
       memoryBytes: memoryOf(model, model.resources),
     },
   };
+}
+
+function coresOf(resources: ContainerResources | undefined): number {
+  return Math.ceil(readQuantity(resources?.requests.cpu ?? '') ?? 1) || 1;
 }
 
 function memoryOf(model: ClusterModel, resources: ContainerResources): number | null {
@@ -169,6 +177,7 @@ export function restartConfig(model: ClusterModel, split: typeof splitConfig): u
     autoscale: _a,
     sites: _s,
     migrates: _migrates,
+    cpuRequests: _cpu,
     fromSnapshot: _fromSnapshot,
     mysql,
     ...rest
