@@ -79,7 +79,11 @@ test('every sample is stored once, and those before an interruption one by one',
 });
 
 test('a sample whose text was cut off at a value counts for its prepared statement', () => {
-  const counted = { ...UNUSED, statement: statementOf('shop', 'UPDATE t SET v=? WHERE id=?'), calls: 9 };
+  const counted = {
+    ...UNUSED,
+    statement: statementOf('shop', 'UPDATE t SET v=? WHERE id=?'),
+    calls: 9,
+  };
   const samples = [
     periodAt(START, 'UPDATE t SET v=? ...'),
     { ...periodAt(START + 2_000), statements: [counted] },

@@ -123,6 +123,8 @@ export interface ClusterConfig extends Omit<HaSettings, 'maxLagMs'> {
   readonly sites?: SiteSettings;
   /** The cluster bootstraps as the target of a migration. */
   readonly migrates?: boolean;
+  /** In whole processors. Without a CPU limit, mysqld sizes its threads for these. */
+  readonly cpuRequests?: { readonly voters: number; readonly readers: number };
   /** The members whose volume was created from a snapshot, and so may have another's identity. */
   readonly fromSnapshot?: readonly string[];
   /** Absent: the cluster has no `spec.backup`. */

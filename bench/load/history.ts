@@ -38,7 +38,9 @@ async function primaryOf(demo: DemoCluster) {
 async function idle(cleanUps: CleanUps): Promise<void> {
   const pids = [];
   for (const history of [true, false]) {
-    const primary = await primaryOf(await start({ replicas: 1, monitoring: { history } }, cleanUps));
+    const primary = await primaryOf(
+      await start({ replicas: 1, monitoring: { history } }, cleanUps),
+    );
     for (let index = 0; index < 20; index += 1) await mysql.createConnection(primary.login);
     pids.push(primary.pids);
   }
@@ -103,7 +105,9 @@ async function crowd(demo: DemoCluster): Promise<void> {
   const pauses = (it) => [...it].find(([name]) => name.startsWith('radondb_primary_pauses'))[1];
   const paused = pauses(await scrape(`${url}/metrics`)) - pauses(before);
   const elections = (await demo.status()).epoch - epoch;
-  print(`Crowd: ${paused} pauses, ${elections} elections, slowest answer ${Math.round(longestMs)} ms`);
+  print(
+    `Crowd: ${paused} pauses, ${elections} elections, slowest answer ${Math.round(longestMs)} ms`,
+  );
   print(await demo.read('top', 'demo', '--since', '2m', '--limit', '3'));
   for (const client of clients) client.destroy();
 }

@@ -77,7 +77,7 @@ for (const series of ['8.4', '9.7'] as const) {
       for (const calls of [3, 2]) {
         for (let call = 0; call < calls; call += 1) {
           await app.query("SELECT id FROM t WHERE v = 'secret'");
-          await app.execute("SELECT * FROM t WHERE v = ? OR id + 0 = 4711", ['secret']);
+          await app.execute('SELECT * FROM t WHERE v = ? OR id + 0 = 4711', ['secret']);
           await app.query('EXECUTE p USING @a');
         }
         const period = await sample(true);

@@ -242,7 +242,12 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
     await sleep(5_000);
     turn.requireHeld();
     primary = servers.source;
-    await eventually('the loss', () => Promise.try(() => turn.requireHeld()).then(() => false, () => true));
+    await eventually('the loss', () =>
+      Promise.try(() => turn.requireHeld()).then(
+        () => false,
+        () => true,
+      ),
+    );
   });
 
   it('does not repeat the first of several databases', async () => {

@@ -2,7 +2,7 @@ import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { GtidSet } from '@radondb/api/gtid';
 import { BINLOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
-import { type MysqldProcess, runServer, withAioFallback, stopServer } from '@radondb/mysql/server';
+import { type MysqldProcess, runServer, stopServer, withAioFallback } from '@radondb/mysql/server';
 import { type Logger, Turn, timeoutSignal } from '@radondb/runtime';
 import { exists, removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';

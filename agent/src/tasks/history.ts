@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tick } from '@radondb/runtime';
 import { HistoryFiles, historyFolder } from '../history/files.ts';
-import { Recorder, SAMPLE_MS } from './history-recorder.ts';
 import { HistoryWriter } from '../history/writer.ts';
+import { Recorder, SAMPLE_MS } from './history-recorder.ts';
 import type { BackgroundTask } from './task.ts';
 
 /** A stalled disk must not delay the agent's shutdown. */

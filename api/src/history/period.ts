@@ -57,7 +57,14 @@ export interface Blocker {
 }
 
 /** `countedMs` is the time that MySQL's counters cover. They are read only when a minute ends. */
-const SUMS = ['countedMs', 'queries', 'logins', 'refusedLogins', 'deadlocks', 'undigestedCalls'] as const;
+const SUMS = [
+  'countedMs',
+  'queries',
+  'logins',
+  'refusedLogins',
+  'deadlocks',
+  'undigestedCalls',
+] as const;
 /** `lagMs` is -1 if it is unknown. */
 const MAXIMA = ['maxConnections', 'memoryBytes', 'lagMs'] as const;
 type Figures = Readonly<Record<(typeof SUMS)[number] | (typeof MAXIMA)[number], number>>;
@@ -131,7 +138,8 @@ export function sumOf(periods: readonly Period[]): Period {
   const [first = EMPTY_PERIOD] = periods;
   const figures: Partial<Record<keyof Figures, number>> = {};
   for (const key of SUMS) figures[key] = periods.reduce((sum, it) => sum + it[key], 0);
-  for (const key of MAXIMA) figures[key] = periods.reduce((max, it) => Math.max(max, it[key]), first[key]);
+  for (const key of MAXIMA)
+    figures[key] = periods.reduce((max, it) => Math.max(max, it[key]), first[key]);
   const waits: Partial<Record<WaitKind, number>> = {};
   let [ms, endMs] = [0, first.atMs];
   for (const period of periods) {

@@ -237,7 +237,9 @@ function isNamed({ statement }: StatementUse): boolean {
 }
 
 function ranked(sum: Period): readonly StatementUse[] {
-  return sum.statements.toSorted((a, b) => loadOf(b, sum) - loadOf(a, sum) || b.totalMs - a.totalMs);
+  return sum.statements.toSorted(
+    (a, b) => loadOf(b, sum) - loadOf(a, sum) || b.totalMs - a.totalMs,
+  );
 }
 
 function gapsOf(periods: readonly Period[], { sinceMs, untilMs }: TimeRange): LoadReport['gaps'] {

@@ -34,7 +34,8 @@ export const HAS_DIGEST = "s.DIGEST_TEXT NOT LIKE 'EXECUTE `%'";
 export const DIGEST_TEXT = `IF(CHAR_LENGTH(s.DIGEST_TEXT) > 1000,
   CONCAT(LEFT(s.DIGEST_TEXT, 500), ' ... ', RIGHT(s.DIGEST_TEXT, 500)), s.DIGEST_TEXT)`;
 /** MySQL 9.7 also has digests for preparing and closing a statement. */
-export const IS_CALL = "s.DIGEST_TEXT NOT LIKE 'PREPARE %' AND s.DIGEST_TEXT NOT LIKE 'DEALLOCATE %'";
+export const IS_CALL =
+  "s.DIGEST_TEXT NOT LIKE 'PREPARE %' AND s.DIGEST_TEXT NOT LIKE 'DEALLOCATE %'";
 /** The columns for `statementFrom`. */
 export const STATEMENT_COLUMNS = `t.PROCESSLIST_DB AS db, IF(${HAS_DIGEST}, ${DIGEST_TEXT}, NULL) AS digested,
   IF(${HAS_DIGEST}, NULL, LEFT(COALESCE(t.PROCESSLIST_INFO, s.SQL_TEXT), 1024)) AS raw`;

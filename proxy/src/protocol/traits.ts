@@ -32,7 +32,10 @@ export const READ_CHARACTERS = 2_048;
 
 /** Most statements contain none of these. */
 const KEYWORDS =
-  /\b(?:create|temporary|session_track|call|kill|warning|error|diagnostics|row_count|processlist)|found_rows/i;
+  /\b(?:create|temporary|session_track|call|kill|warning|error|diagnostics|row_count)|found_rows/i;
+/** The tables in which a person looks up the ID of a session. */
+const SESSION_LIST =
+  /\b(?:processlist|innodb_trx|innodb_lock_waits|schema_table_lock_waits|performance_schema`?\.`?threads|sys`?\.`?(?:x\$)?session)/i;
 /**
  * White space or a comment. The alternatives begin differently, so that no text is slow to read.
  */
@@ -49,18 +52,18 @@ const KILL = new RegExp(
   'i',
 );
 /** After another statement, or in a comment that is executed. */
-const EMBEDDED_KILL =
-  /(?:;|\/\*!\d*)\s*kill\s+(?:(?:query|connection)\s+)?(?:\d+|@\w+)\s*(?:;|\*\/|$)/i;
+const EMBEDDED_KILL = /(?:;|\/\*!\d*)\s*kill\b/i;
 const PREPARED_KILL = /(?:^|;)\s*prepare\s+\w+\s+from\s+['"]\s*kill\s/i;
 /** A KILL in the body of one of these does not run now. */
-const STORED_PROGRAM = /\b(?:procedure|function|trigger|event)\b/i;
+const STORED_PROGRAM =
+  /\b(?:create|alter)\b[^;(]{0,300}?(?:\(\s*\)\s*)?\b(?:procedure|function|trigger|event)\b/i;
 
 /**
  * A text that only resembles such a statement can keep a session from moving, and does no other
  * harm.
  */
 export function traitsOf(text: string): Traits {
-  if (!KEYWORDS.test(text)) return NO_TRAITS;
+  if (!KEYWORDS.test(text) && !SESSION_LIST.test(text)) return NO_TRAITS;
   const code = text.replaceAll(INERT, ' ');
   const invitesQuestion = /\bsql_calc_found_rows\b/i.test(code);
   const asksForFoundRows = !invitesQuestion && /\bfound_rows\s*\(/i.test(code);
@@ -75,7 +78,7 @@ export function traitsOf(text: string): Traits {
     changesTracking: /\bsession_track_(?:schema|system_variables|transaction_info)`?\s*:?=/i.test(
       code,
     ),
-    listsSessions: /\bprocesslist/i.test(code),
+    listsSessions: SESSION_LIST.test(code),
     kill: /^\s*kill\b/i.test(code) || hasEmbeddedKill(text) ? killIn(text) : undefined,
   };
 }
@@ -88,7 +91,7 @@ export function mayReadUserVariable(text: string): boolean {
 }
 
 function hasEmbeddedKill(text: string): boolean {
-  if (!/kill\s/i.test(text)) return false;
+  if (!/kill\b/i.test(text)) return false;
   const code = text.replaceAll(INERT_OR_NAME, ' ');
   if (STORED_PROGRAM.test(code)) return false;
   return EMBEDDED_KILL.test(code) || (/\bprepare\b/i.test(code) && PREPARED_KILL.test(text));

@@ -15,11 +15,19 @@ test('the ID of a KILL is read only from a whole statement', () => {
 });
 
 test('a KILL inside a command is noticed, unless it is only text or part of a stored program', () => {
-  for (const sql of ['DO 0; KILL QUERY 7;', '/*!80000 KILL 7 */', "PREPARE s FROM 'KILL ?'"])
+  for (const sql of [
+    'DO 0; KILL QUERY 7;',
+    'TABLE event; KILL 5',
+    "DO 0; KILL '5'",
+    'DO 0; KILL(5)',
+    '/*!80000 KILL 7 */',
+    "PREPARE s FROM 'KILL ?'",
+  ])
     assert.equal(traitsOf(sql).kill?.id, null, sql);
   for (const sql of [
     "INSERT INTO `it's` VALUES ('; KILL 7;')",
     'CREATE PROCEDURE p() BEGIN DO 0; KILL 7; END',
+    'CREATE DEFINER = CURRENT_USER() EVENT e ON SCHEDULE EVERY 1 DAY DO BEGIN DO 0; KILL 7; END',
     'DO 0 /* ; KILL 7 */',
     `SELECT "; PREPARE s FROM 'KILL 7'"`,
   ])
@@ -39,4 +47,10 @@ test('queries for the diagnostics of the previous statement are recognized', () 
     assert.ok(asksForLastStatement(sql), sql);
   for (const sql of ['SELECT 1', 'SELECT LAST_INSERT_ID()', 'SELECT * FROM errors, warnings'])
     assert.ok(!asksForLastStatement(sql), sql);
+});
+
+test('every table with session IDs counts as a process list', () => {
+  for (const table of ['sys.session', 'sys.innodb_lock_waits', '`performance_schema`.`threads`'])
+    assert.ok(traitsOf(`SELECT * FROM ${table}`).listsSessions, table);
+  assert.ok(!traitsOf('SELECT * FROM forum.threads JOIN session').listsSessions);
 });

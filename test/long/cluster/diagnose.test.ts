@@ -149,7 +149,8 @@ describe('diagnosis', () => {
 
   it('shows a replica for --replica while reads fall back to the primary', async (t) => {
     const kubectl = await kubectlOf(demo);
-    const set = (ha) => kubectl('patch', 'myc/demo', '--type=merge', '-p', JSON.stringify({ spec: { ha } }));
+    const set = (ha) =>
+      kubectl('patch', 'myc/demo', '--type=merge', '-p', JSON.stringify({ spec: { ha } }));
     t.after(() => set({ endBlockingSessions: 'voters' }));
     await set({ endBlockingSessions: 'none', readFallback: 'primary' });
     await demo.eventually('the setting', async () => {

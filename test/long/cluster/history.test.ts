@@ -92,10 +92,14 @@ describe('the load history', () => {
     oldPrimary = (await demo.status()).primary;
     process.kill((await demo.member(oldPrimary)).local.mysqldPid, 'SIGKILL');
     await unfinished.catch(() => {});
-    await demo.eventually('a new primary', async () => {
-      const { primary = oldPrimary, readyMembers } = await demo.status();
-      return primary !== oldPrimary && readyMembers === '3/3';
-    }, 180_000);
+    await demo.eventually(
+      'a new primary',
+      async () => {
+        const { primary = oldPrimary, readyMembers } = await demo.status();
+        return primary !== oldPrimary && readyMembers === '3/3';
+      },
+      180_000,
+    );
     await sleep(5_000);
   });
 
@@ -156,12 +160,19 @@ describe('the load history', () => {
     // Later than this, it is another incident than the failover.
     await sleep(Math.max(0, Date.parse(times.crash) + 75_000 - Date.now()));
     process.kill(agentPid, 'SIGKILL');
-    const text = await demo.eventually('the crash in the history', async () => {
-      const out = await demo.read('explain', 'demo');
-      return out.includes(`On ${oldPrimary} before its mysqld crashed`) && out;
-    }, 120_000);
+    const text = await demo.eventually(
+      'the crash in the history',
+      async () => {
+        const out = await demo.read('explain', 'demo');
+        return out.includes(`On ${oldPrimary} before its mysqld crashed`) && out;
+      },
+      120_000,
+    );
     t.diagnostic(text);
-    assert.match(text, /before the failover of epoch \d+.*the last [12]\d s.*SELECT `SLEEP` \(\?\) , COUNT/s);
+    assert.match(
+      text,
+      /before the failover of epoch \d+.*the last [12]\d s.*SELECT `SLEEP` \(\?\) , COUNT/s,
+    );
     await demo.eventually('3/3', async () => (await demo.status()).readyMembers === '3/3', 180_000);
   });
 
@@ -200,9 +211,9 @@ describe('the load history', () => {
     await unfinished.waitFor({ state: 'detached' });
     // The selection outlasts the updates of the page.
     await sleep(20_000);
-    assert.match(await tables.innerText(), /row app\.stock.*idle in transaction/);
-    assert.match(await tables.innerText(), /WHERE `email` = \?/);
-    assert.doesNotMatch(await tables.innerText(), /SLEEP/);
+    assert.match(await tables.textContent(), /row app\.stock.*idle in transaction/);
+    assert.match(await tables.textContent(), /WHERE `email` = \?/);
+    assert.doesNotMatch(await tables.textContent(), /SLEEP/);
     await screenshot(page, 'history-selected');
     await page.mouse.click(x + 5, y + 50);
     await unfinished.waitFor();
@@ -220,7 +231,13 @@ describe('the load history', () => {
     assert.match((await demo.inProcess('top', 'demo', '--since', '1h')).err, /damaged/);
     const kubectl = await kubectlOf(demo);
     const set = (history) =>
-      kubectl('patch', 'myc/demo', '--type=merge', '-p', JSON.stringify({ spec: { monitoring: { history } } }));
+      kubectl(
+        'patch',
+        'myc/demo',
+        '--type=merge',
+        '-p',
+        JSON.stringify({ spec: { monitoring: { history } } }),
+      );
     const isOff = async () => (await report('--since', '1m')).warnings.join().includes('is false');
     await set(false);
     await demo.eventually('the warning', isOff);

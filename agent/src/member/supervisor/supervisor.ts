@@ -3,8 +3,8 @@
  * when a start, a stop or the relay log gate fails, and reports that through `onKill`.
  */
 
-import { lacksNativeAio } from '@radondb/mysql/server';
 import type { DisconnectionReason } from '@radondb/api/agent-protocol';
+import { lacksNativeAio } from '@radondb/mysql/server';
 import type { Clock, Logger } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { isOnDisk, type MemberFile } from '../../disk/member-file.ts';
