@@ -40,7 +40,8 @@ describe('the advice of radondb restore', () => {
     await demo.sql('CREATE TABLE u (id INT PRIMARY KEY)');
     ({ gtid } = await findArchived(demo, 'CREATE TABLE u'));
     backup = /demo-\S+/.exec(await demo.ok('backup', 'list'))[0];
-    timeline = (await demo.status()).clusterId;
+    const kubectl = await kubectlOf(demo);
+    timeline = await kubectl('get', 'myc/demo', '-o', 'jsonpath={.status.clusterId}');
   });
   after(() => Promise.all([demo.close(), running]));
 
