@@ -28,7 +28,7 @@ function startHistory(frame) {
   };
   frame.addEventListener('click', ({ target }) => { if (target.dataset.hours) { hours = Number(target.dataset.hours); refresh(); } });
   members.addEventListener('change', refresh);
-  addEventListener('resize', () => chart?.setSize({ width: plot.clientWidth, height: 220 }));
+  new ResizeObserver(() => plot.clientWidth > 200 && chart?.setSize({ width: plot.clientWidth, height: 220 })).observe(plot);
   const timer = setInterval(() => {
     if (!frame.isConnected) return clearInterval(timer);
     const isInUse = selected || plot.matches(':hover') || !getSelection().isCollapsed;
@@ -73,10 +73,11 @@ function drawLoad(plot, legend, report, onSelect) {
     hooks: {
       draw: [(it) => drawMarks(it, report)],
       setCursor: [showValues],
-      setSelect: [(it) => onSelect([it.select.left, it.select.left + it.select.width].map((x) => Math.round(it.posToVal(x, 'x') * 1000)))],
+      setSelect: [(it) => it.select.width > 0 && onSelect([it.select.left, it.select.left + it.select.width].map((x) => Math.round(it.posToVal(x, 'x') * 1000)))],
     },
   }, [steps.map((it) => seconds(it.at)), ...stacked.reverse(), valuesOf((it) => it.maxConnections)], plot);
-  chart.over.addEventListener('click', () => chart.select.width === 0 && onSelect(null));
+  // uPlot suppresses the click at the end of a drag.
+  chart.over.addEventListener('click', () => onSelect(null));
   return chart;
 }
 

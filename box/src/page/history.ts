@@ -72,7 +72,7 @@ export function renderHistoryFrame(cluster: MysqlCluster): Html {
   return html`<div class="history" data-cluster="${keyOf(cluster)}">
     <div class="controls"><h4>Active sessions</h4>
       <select aria-label="Members"><option value="primary">Primary</option><option value="replicas">Replicas</option></select>
-      <small>Drag across the chart to select a period.</small>${spans}</div>
+      <small>Drag across the chart to select a period, and click to clear it.</small>${spans}</div>
     <div class="plot"></div><div class="legend"></div><div class="report"></div></div>`;
 }
 
