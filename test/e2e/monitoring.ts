@@ -1,10 +1,11 @@
-/** The exporter sidecar and `kubectl radondb dashboard` on a real node. Run by long/cluster/monitoring-pods.test.ts. */
+/** The exporter sidecar, the dashboard and the load history on a real node. Run by long/cluster/monitoring-pods.test.ts. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_EXPORTER_IMAGE, EXPORTER_PORT } from '@radondb/api/v1';
 import { findOnPath } from '@radondb/tools';
+import { runCli } from '../../cli/test/run-cli.ts';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
 import { prepareImages } from '../nodes/images.ts';
 import { layoutArchive } from '../nodes/layout-archive.ts';
@@ -56,6 +57,7 @@ async function checkDashboard(nodes: NodeCluster) {
     await page.getByText('Accepting writes').waitFor();
     const chart = page.locator('figure', { hasText: 'Queries per second' });
     await chart.locator('path[d*="L"]').waitFor({ state: 'attached' });
+    await page.getByText('active sessions on average').waitFor();
     await screenshot(page, 'kubernetes');
     assert.equal(await page.getByText('Cannot read').count(), 0);
     assert.deepEqual(browser.errors, []);
@@ -64,6 +66,19 @@ async function checkDashboard(nodes: NodeCluster) {
     assert.equal(await dashboard.stop(), 0);
   }
   print('the status page draws the load through a port-forward');
+}
+
+/** The StatefulSet is Kubernetes' own here, and the plugin reads through a port-forward. */
+async function checkHistory(nodes: NodeCluster, mysql: DeployedCluster) {
+  const place = ['--kubeconfig', nodes.controlPlane.kubeconfig, '-n', 'shop'];
+  await mysql.kubectl(['rollout', 'restart', 'statefulset/demo']);
+  const done = '--for=jsonpath={.status.operations[0].state}=Done';
+  await mysql.kubectl(['wait', 'myc/demo', done, '--timeout=180s'], 190_000);
+  const { out, err } = await runCli(['top', 'demo', '--since', '1h', ...place], process.env);
+  assert.equal(err, '');
+  assert.equal(out.match(/mysqld on demo-0 started/g)?.length, 2, out);
+  assert.doesNotMatch(out, /crashed/);
+  print('rollout restart has restarted the member, and its history has both starts');
 }
 
 const programs = await findPrograms(process.env);
@@ -87,6 +102,7 @@ try {
       });
   await checkExporter(mysql);
   await checkDashboard(nodes);
+  await checkHistory(nodes, mysql);
 } finally {
   await nodes.down();
 }

@@ -161,6 +161,9 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     kubelet.forward = { host, port: MEMBER_PORTS.api };
     for (const command of ['top demo demo-1', 'kill-session demo demo-1 7'])
       assert.match((await radondb(command.split(' '))).stderr, /too old .* restart demo -n shop/);
+    const { code, stderr } = await radondb(['top', 'demo', 'demo-1', '--since', '1h']);
+    assert.equal(code, 1);
+    assert.match(stderr, /history of demo-1: its agent is too old/);
   });
 
   it('moves the primary once, waits for it and says how long writes were shut', async () => {
