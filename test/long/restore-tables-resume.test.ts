@@ -230,7 +230,7 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
   });
 
   it('gives up its turn on a server that has gone silent, once another one is the primary', async () => {
-    await record({ schema: 'shop', tables: ['t'] });
+    await record(TABLE);
     let primary = servers.target;
     const open = () => connectToPrimary(servers.definer(primary));
     await using turn = await Turn.take({ open, openDefiner: open }, {});

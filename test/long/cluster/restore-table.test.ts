@@ -324,6 +324,9 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     await demo.eventually('writes', async () => (await sql('SELECT @@read_only')) === '0');
     await claimsGone('scratch');
     assert.equal(await sql("SHOW TABLES FROM shop LIKE 'l'"), '');
+    assert.match(await restore(0, ...COPY_OF_LOG), /Restored 1 table/);
+    await sql('DROP TABLE shop.l');
+    await assertTidy();
   });
 
   it('does the work itself if its Job never begins to copy', async () => {

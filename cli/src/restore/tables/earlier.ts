@@ -6,7 +6,7 @@ import { NotDoneError } from '@radondb/runtime/command';
 import type { Found, Request, State } from '@radondb/transfer/tables';
 import type { Command } from './command.ts';
 import { Follower } from './follower.ts';
-import { isJobActive, STARTING_MS } from './start.ts';
+import { hasScratch, isJobActive, STARTING_MS } from './start.ts';
 
 /** A script must not take an older result for its own. */
 const FRESH_MS = 3_600_000;
@@ -60,7 +60,9 @@ async function join(
 ): Promise<Earlier | null> {
   const hasHost =
     (await command.watcher.isBusy()) || (isOwn && (await isJobActive(command, request)));
-  const isStarting = isOwn && progress === undefined && (state?.ageMs ?? 0) < STARTING_MS;
+  const isNew = isOwn && progress === undefined && (state?.ageMs ?? 0) < STARTING_MS;
+  // While the cluster accepts no writes, Ctrl-C can only delete the scratch cluster.
+  const isStarting = isNew && (await hasScratch(command, request));
   const hasSwapped = staged !== undefined || (state?.value.done ?? 0) > 0;
   if (isSame && (hasHost || isStarting || hasSwapped)) {
     const what = hasHost ? 'is already running. Following' : 'was interrupted. Continuing';

@@ -27,7 +27,7 @@ import { jobName } from './job.ts';
 import { confirmOverwrite, prepare, type TableOptions } from './prepare.ts';
 import { Routes } from './routes.ts';
 import { deleteScratch } from './scratch.ts';
-import { recordRestore, startJob } from './start.ts';
+import { hasScratch, recordRestore, startJob } from './start.ts';
 import { Watcher } from './watcher.ts';
 
 const ATTACH = 'If this command is lost, run it again to follow the restore or to see its result.';
@@ -98,10 +98,6 @@ function keyOf({
   const sorted = wanted.map((it) => ({ ...it, tables: it.tables?.toSorted() }));
   const parts = [sorted, to, backup, timeline, asOf, dropReplaced, ignoreConflicts];
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
-}
-
-async function hasScratch({ access }: Command, { scratch }: Request): Promise<boolean> {
-  return (await getIfExists(access, MYSQL_CLUSTERS, scratch.name))?.metadata.uid === scratch.uid;
 }
 
 /** @param needsHost whether neither a Job nor another command works on the restore */

@@ -163,6 +163,10 @@ async function untilPod(
   throw new NotDoneError(`${scratch} has no pod`);
 }
 
+export async function hasScratch({ access }: Command, { scratch }: Request): Promise<boolean> {
+  return (await getIfExists(access, MYSQL_CLUSTERS, scratch.name))?.metadata.uid === scratch.uid;
+}
+
 /** Whether the Job exists and has not ended. False if the user may not know. */
 export async function isJobActive({ access }: Command, request: Request): Promise<boolean> {
   const job = await getIfExists(access, JOBS, jobName(request)).catch(unless(isForbidden));
