@@ -60,7 +60,13 @@ test('every sample is stored once, and those before an interruption one by one',
       for (const { ms, change } of steps) {
         if (change < 2) ends.push(atMs);
         if (change === 0) phase += 1;
-        if (change === 1) atMs += 30_000;
+        // The writer keeps looking while mysqld is down.
+        for (let round = 0; change === 1 && round < 15; round += 1) {
+          atMs += 2_000;
+          const { done, rest } = takeMinutes(samples, atMs);
+          stored.push(...done);
+          samples = rest;
+        }
         all.push(periodAt(atMs, 'SELECT ?', ms));
         atMs += ms;
         const { done, rest } = takeMinutes([...samples, { period: all.at(-1), phase }], atMs);
@@ -70,7 +76,7 @@ test('every sample is stored once, and those before an interruption one by one',
       stored.push(...takeMinutes(samples, Number.POSITIVE_INFINITY).done);
       assert.deepEqual(sumOf(stored), sumOf(all));
       for (const endMs of [...ends, atMs])
-        for (const last of all.filter((it) => it.atMs < endMs && it.atMs > endMs - 10_000))
+        for (const last of all.filter((it) => it.atMs < endMs && it.atMs > endMs - 20_000))
           assert.ok(stored.some((it) => it.atMs === last.atMs && it.ms === last.ms));
       assert.ok(stored.length <= (atMs - START) / MINUTE + 45 * (ends.length + 1));
     }),

@@ -234,20 +234,16 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
     let primary = servers.target;
     const open = () => connectToPrimary(servers.definer(primary));
     await using turn = await Turn.take({ open, openDefiner: open }, {});
-    // The beat waits for this lock as it would for a lost node, which closes no connection.
-    const locker = await open();
-    await using _lock = { [Symbol.asyncDispose]: () => locker.end() };
-    await locker.run('LOCK TABLES radondb.table_restore WRITE');
+    // Like a lost node, a stopped server closes no connection.
+    const { server } = servers.target.member;
+    server.pauseProcess();
+    using _paused = { [Symbol.dispose]: () => process.kill(server.pid, 'SIGCONT') };
     turn.beat(String, () => {});
     await sleep(5_000);
     turn.requireHeld();
     primary = servers.source;
-    await eventually('the loss', () =>
-      Promise.try(() => turn.requireHeld()).then(
-        () => false,
-        () => true,
-      ),
-    );
+    const requireHeld = async () => turn.requireHeld();
+    await eventually('the loss', () => requireHeld().catch(() => true));
   });
 
   it('does not repeat the first of several databases', async () => {

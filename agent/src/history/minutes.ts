@@ -1,7 +1,9 @@
 /** Sums samples up by the minute, except the last ones before an interruption. Pure. */
 import {
+  EMPTY_PERIOD,
   endOf,
   LAST_MOMENTS_MS,
+  LONGEST_SAMPLE_MS,
   MINUTE_MS,
   middleOf,
   OTHER_STATEMENTS,
@@ -29,7 +31,10 @@ export function takeMinutes(
   nowMs: number,
 ): { readonly done: readonly Period[]; readonly rest: readonly Sample[] } {
   const minuteOf = ({ period }: Sample): number => Math.floor(middleOf(period) / MINUTE_MS);
-  const open = Math.floor((nowMs - LAST_MOMENTS_MS) / MINUTE_MS);
+  const lastMs = endOf(samples.at(-1)?.period ?? EMPTY_PERIOD);
+  // Until the next sample is overdue, the last one may or may not precede an interruption.
+  const knownMs = nowMs - lastMs > LONGEST_SAMPLE_MS ? Number.POSITIVE_INFINITY : lastMs;
+  const open = Math.floor((knownMs - LAST_MOMENTS_MS) / MINUTE_MS);
   // Samples from the future are done too, because the clock was set back.
   const count = samples.findLastIndex((it) => minuteOf(it) < open || it.period.atMs > nowMs) + 1;
   const groups: Period[][] = [];
