@@ -12,7 +12,7 @@ const found = await findRealMysqld();
 test('with older agents, the command restores a table itself', {
   skip: 'reason' in found && found.reason,
 }, async (t) => {
-  const demo = new DemoCluster();
+  const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   t.after(() => demo.close());
   demo.main = join(await releasedRoot(FIFTH_RELEASE), 'cli/src/main.ts');
   await startWithBackup(demo, { replicas: 1 });
