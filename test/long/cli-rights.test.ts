@@ -139,7 +139,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     const pod = `pod/${(await cluster()).status.primary}`;
     const host = await admin(['get', pod, '-n', NAMESPACE, '-o', 'jsonpath={.status.podIP}']);
     kubelet.forward = { host, port: MEMBER_PORTS.api };
-    assert.match((await radondb(args)).stderr, /too old .* kubectl radondb restart demo -n shop/);
+    assert.match((await radondb(args)).stderr, /too old .* kubectl radondb restart demo -n shop/s);
     const log = { info: () => {}, warn: () => {} };
     const keeper = new UndoKeeper({ ...server.member, ...server.sandbox, log }, () => {});
     nodes.undo = (request) => keeper.ask(request, NEVER);

@@ -25,10 +25,14 @@ export function historyLines(
   report: HistoryReport,
   { paint }: Pick<Terminal, 'paint'>,
 ): readonly string[] {
+  // A gap gets one row.
+  const steps = report.steps.filter(
+    (it, index, all) => it.recordedSeconds > 0 || all[index - 1]?.recordedSeconds !== 0,
+  );
   const timeline: ReportTable = [
     'Load over time',
     ['TIME', 'LOAD', '', ...'MOSTLY QUERIES/s CONNS LOGINS MEMORY LAG'.split(' '), 'TOP STATEMENT'],
-    report.total.recordedSeconds === 0 ? [] : report.steps.map((it) => stepRow(it, report)),
+    report.total.recordedSeconds === 0 ? [] : steps.map((it) => stepRow(it, report)),
   ];
   return [
     `${paint('bold', title)}  from ${report.since} until ${report.until}; all times are UTC`,
