@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_EXPORTER_IMAGE, EXPORTER_PORT } from '@radondb/api/v1';
 import { findOnPath } from '@radondb/tools';
 import { runCli } from '../../cli/test/run-cli.ts';
@@ -74,6 +75,9 @@ async function checkHistory(nodes: NodeCluster, mysql: DeployedCluster) {
   await mysql.kubectl(['rollout', 'restart', 'statefulset/demo']);
   const done = '--for=jsonpath={.status.operations[0].state}=Done';
   await mysql.kubectl(['wait', 'myc/demo', done, '--timeout=180s'], 190_000);
+  await mysql.kubectl(['wait', 'myc/demo', '--for=condition=Available', '--timeout=0']);
+  // The agent notes a start with its next sample.
+  await sleep(3_000);
   const { out, err } = await runCli(['top', 'demo', '--since', '1h', ...place], process.env);
   assert.equal(err, '');
   assert.equal(out.match(/mysqld on demo-0 started/g)?.length, 2, out);

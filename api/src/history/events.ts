@@ -29,7 +29,7 @@ export function eventsOf(
     .map(({ kind, from = 'none', to = 'none', cause, noticedAt }) => ({
       atMs: msOf(noticedAt),
       kind: kind === 'failover' ? kind : ('switchover' as const),
-      message: `The primary changed from ${from} to ${to}: ${cause}`,
+      message: `${from === to ? `${to} was elected again` : `The primary changed from ${from} to ${to}`}: ${cause}`,
     }));
   const ofBackups = backups
     .filter(({ spec }) => spec.clusterRef.name === metadata.name)

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MYSQL_CLUSTERS, STATEFUL_SETS } from '@radondb/kube/resources';
+import { isBack } from '../../src/kinds/cluster/operations/restart.ts';
 import { aRunningCluster, ask, operations, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import type { World } from './world.ts';
@@ -167,4 +168,14 @@ test('the same annotation in spec.pod is a change of the spec, which waits for t
   rolloutRestart(world, SECOND);
   await converge(world);
   assert.deepEqual([restarts(world), states(world)], [[], [`statefulset/${SECOND} Refused`]]);
+});
+
+test('a restart waits for a member whose mysqld is still starting, unless the user has fenced it', () => {
+  const backWith = (report) =>
+    isBack('demo-0', {
+      pods: [{ name: 'demo-0', isTerminating: false }],
+      view: { ready: [], members: new Map([['demo-0', report]]) },
+    });
+  assert.equal(backWith({ fenced: true, fencedByHand: false }), false);
+  assert.equal(backWith({ fenced: true, fencedByHand: true }), true);
 });

@@ -74,7 +74,7 @@ function pollRestart(
 export function isBack(member: string, { pods, view }: OperationsInput): boolean {
   return (
     pods.some(({ name, isTerminating }) => name === member && !isTerminating) &&
-    (view.ready.includes(member) || view.members.get(member)?.fenced === true)
+    (view.ready.includes(member) || view.members.get(member)?.fencedByHand === true)
   );
 }
 
