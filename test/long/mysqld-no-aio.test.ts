@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { initializeServer, withPrivateServer } from '@radondb/mysql/server';
+import { initializeServer, lacksNativeAio, withPrivateServer } from '@radondb/mysql/server';
 import { compile } from '../chaos/compile.ts';
 import { noInterposedSandbox } from '../support/interposed-sandbox.ts';
 import { findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';
@@ -33,6 +33,7 @@ describe('without native asynchronous I/O', { skip: noInterposedSandbox }, () =>
       ),
     );
     assert.deepEqual({ ...row }, { aio: 0, source: 'COMMAND_LINE' });
+    assert.ok(lacksNativeAio(), 'the first start has failed');
   });
 
   it('a member starts, and the status says what to do', async (t) => {
