@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { restart } from '../src/kinds/cluster/operations/restart.ts';
 
 const MEMBERS = ['demo-0', 'demo-1', 'demo-2'];
+const FENCED_BY_HAND = { fenced: true, fencedByHand: true };
 
 function poll({ pods = MEMBERS, ready = MEMBERS, fenced = [], replicas = 3 }) {
   const record = { operation: 'restart', id: 'one', state: 'Running', message: '' };
@@ -13,7 +14,7 @@ function poll({ pods = MEMBERS, ready = MEMBERS, fenced = [], replicas = 3 }) {
       cluster: { spec: { replicas } },
       members: MEMBERS,
       pods: pods.map((name) => ({ name, isTerminating: false })),
-      view: { ready, members: new Map(fenced.map((name) => [name, { fenced: true }])) },
+      view: { ready, members: new Map(fenced.map((name) => [name, FENCED_BY_HAND])) },
       rollout: { kind: 'done' },
       isValid: true,
       ddl: null,
