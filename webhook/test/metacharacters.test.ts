@@ -45,6 +45,7 @@ const DATA: readonly string[] = [
   'MysqlCluster.initSql.sql',
   // The whole hostPath is refused.
   'MysqlCluster.pod.volumes.#.hostPath.path',
+  'MysqlCluster.backup.job.annotations.*',
   'MysqlCluster.backup.serviceAccountAnnotations.*',
   'MysqlCluster.backup.copy.serviceAccountAnnotations.*',
   'MysqlCluster.sites.service.annotations.*',
