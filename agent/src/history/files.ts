@@ -46,7 +46,7 @@ export class HistoryFiles {
   readonly #folder: string;
   readonly #maxBytes: number;
   #open: { fromMs: number; bytes: number; encoder: HistoryEncoder } | null = null;
-  /** Null if the file of recent samples has to be written anew. */
+  /** Null if the file of recent samples must be rewritten. */
   #recent: HistoryEncoder | null = null;
 
   constructor(folder: string, maxBytes: number = FULL_FILES_BYTES) {

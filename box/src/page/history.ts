@@ -1,4 +1,4 @@
-/** The route `/history`: the data of the load chart, and the tables of a period. */
+/** Serves the chart library, the data of the load chart, and the tables of a period. */
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import type { MysqlCluster } from '@radondb/api';

@@ -33,7 +33,7 @@ export const READ_CHARACTERS = 2_048;
 /** Most statements contain none of these. */
 const KEYWORDS =
   /\b(?:create|temporary|session_track|call|kill|warning|error|diagnostics|row_count)|found_rows/i;
-/** The tables in which a person looks up the ID of a session. */
+/** The tables and views that list session IDs. */
 const SESSION_LIST =
   /\b(?:processlist|innodb_trx|innodb_lock_waits|schema_table_lock_waits|performance_schema`?\.`?threads|sys`?\.`?(?:x\$)?session)/i;
 /**
