@@ -1343,6 +1343,11 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
+                    nodeReservePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 50
+                      description: "For volumes on the node's own disk: the share of that disk that members leave free, so that the kubelet does not evict them. Default: 15, or 0 for clusters created before 0.5.0."
                     labels:
                       type: object
                       maxProperties: 64
@@ -1645,6 +1650,9 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
+                    autoUpdate:
+                      type: boolean
+                      description: "Whether members are restarted in the window to get the operator's agent, and its MySQL image if that is a newer patch of spec.mysql.image. The series never changes. Default: false."
                 verify:
                   type: object
                   required:
@@ -6792,6 +6800,9 @@ spec:
                     pendingSince:
                       type: string
                       description: Since when changes have been pending (RFC 3339).
+                    image:
+                      type: string
+                      description: The newer patch that autoUpdate uses in place of spec.mysql.image.
                     credentialsRevision:
                       type: string
                       description: Changes when a new application password requires a restart, as it does with older agents.
@@ -8781,7 +8792,7 @@ spec:
               value: registry.invalid/mysql-agent:0.4.0
             # Of clusters that the webhook has not given one, as there.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=docker.io/library/mysql:8.4.13,9.7=docker.io/library/mysql:9.7.4
+              value: 8.4=docker.io/library/mysql:8.4.13.1,9.7=docker.io/library/mysql:9.7.4.1
           ports:
             - name: health
               containerPort: 8080
@@ -9064,7 +9075,7 @@ spec:
           env:
             # What today's operator would choose: written into each new cluster, so that no later operator changes it.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=docker.io/library/mysql:8.4.13,9.7=docker.io/library/mysql:9.7.4
+              value: 8.4=docker.io/library/mysql:8.4.13.1,9.7=docker.io/library/mysql:9.7.4.1
             - name: NODE_OPTIONS
               value: --max-old-space-size=48 --max-semi-space-size=2
             - name: MALLOC_ARENA_MAX

@@ -15,7 +15,7 @@ for (const file of ['install.yaml', 'helm/radondb-mysql/values.yaml']) {
   test(`manifests/${file} names the default MySQL images with their registry`, () => {
     const text = readFileSync(new URL(`../manifests/${file}`, import.meta.url), 'utf8');
     assert.deepEqual(
-      new Set(text.match(/[\w./-]*mysql:\d+\.\d+\.\d+/g)),
+      new Set(text.match(/[\w./-]*mysql:\d+(\.\d+){2,3}/g)),
       new Set(Object.values(DEFAULT_MYSQL_IMAGES)),
     );
   });

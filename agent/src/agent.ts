@@ -416,7 +416,7 @@ export class Agent {
     const context = this.#context;
     const changed = (): void => this.#changed();
     const isPrimary = (): boolean => currentPrimaryship(cluster.state)?.primary === config.member;
-    const space = new SpaceGuard(context, () => spaceOf(config.directory));
+    const space = new SpaceGuard(context, () => spaceOf(config.directory, config.reservedPercent));
     const guardWrites = async (): Promise<void> => {
       try {
         await space.check(this.#member);

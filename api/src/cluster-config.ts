@@ -235,6 +235,7 @@ const clusterConfigSchema = Type.Object({
   logs: Type.Optional(logSettingsSchema),
   binlogRetention: Type.Optional(binlogRetentionSchema),
   maxEvidenceBytes: Type.Optional(Type.Integer({ minimum: 0 })),
+  nodeReservePercent: Type.Optional(Type.Integer({ minimum: 0 })),
   endBlockingSessions: Type.Optional(Type.Enum(['all', 'voters'])),
   binlogEndpoint: Type.Optional(Type.Boolean()),
   singleConsumerAccounts: Type.Optional(Type.Array(Type.String())),

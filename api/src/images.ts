@@ -12,8 +12,8 @@ export function isInDefaultRegistry(image: string): boolean {
  * The stock images for new clusters. They name a patch version, so all members run the same one.
  */
 export const DEFAULT_MYSQL_IMAGES = Object.freeze({
-  '9.7': 'docker.io/library/mysql:9.7.4',
-  '8.4': 'docker.io/library/mysql:8.4.13',
+  '9.7': 'docker.io/library/mysql:9.7.4.1',
+  '8.4': 'docker.io/library/mysql:8.4.13.1',
 });
 
 /**

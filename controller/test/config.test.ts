@@ -14,8 +14,8 @@ suite('settings of the controller', () => {
     const settings = readSettings([], ENV);
     assert.deepEqual(settings.kubeconfig, { kind: 'in-cluster' });
     assert.deepEqual(settings.operator.mysqlImages, {
-      '9.7': 'docker.io/library/mysql:9.7.4',
-      '8.4': 'docker.io/library/mysql:8.4.13',
+      '9.7': 'docker.io/library/mysql:9.7.4.1',
+      '8.4': 'docker.io/library/mysql:8.4.13.1',
     });
     assert.deepEqual(settings.listen, { host: '0.0.0.0', port: 8080 });
   });
@@ -41,7 +41,7 @@ suite('settings of the controller', () => {
     });
     assert.deepEqual(settings.kubeconfig, { kind: 'file', path: '/k', context: 'c' });
     assert.equal(settings.operator.mysqlImages['9.7'], 'mirror/mysql:9.7.4');
-    assert.equal(settings.operator.mysqlImages['8.4'], 'docker.io/library/mysql:8.4.13');
+    assert.equal(settings.operator.mysqlImages['8.4'], 'docker.io/library/mysql:8.4.13.1');
     assert.equal(settings.listen.port, 0);
   });
 

@@ -62,7 +62,7 @@ spec:
               value: registry.invalid/mysql-agent:0.4.0
             # Of clusters that the webhook has not given one, as there.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=docker.io/library/mysql:8.4.13,9.7=docker.io/library/mysql:9.7.4
+              value: 8.4=docker.io/library/mysql:8.4.13.1,9.7=docker.io/library/mysql:9.7.4.1
           ports:
             - name: health
               containerPort: 8080

@@ -50,7 +50,7 @@ spec:
           env:
             # What today's operator would choose: written into each new cluster, so that no later operator changes it.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=docker.io/library/mysql:8.4.13,9.7=docker.io/library/mysql:9.7.4
+              value: 8.4=docker.io/library/mysql:8.4.13.1,9.7=docker.io/library/mysql:9.7.4.1
             - name: NODE_OPTIONS
               value: --max-old-space-size=48 --max-semi-space-size=2
             - name: MALLOC_ARENA_MAX

@@ -502,6 +502,11 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
+                    nodeReservePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 50
+                      description: "For volumes on the node's own disk: the share of that disk that members leave free, so that the kubelet does not evict them. Default: 15, or 0 for clusters created before 0.5.0."
                     labels:
                       type: object
                       maxProperties: 64
@@ -804,6 +809,9 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
+                    autoUpdate:
+                      type: boolean
+                      description: "Whether members are restarted in the window to get the operator's agent, and its MySQL image if that is a newer patch of spec.mysql.image. The series never changes. Default: false."
                 verify:
                   type: object
                   required:
@@ -5951,6 +5959,9 @@ spec:
                     pendingSince:
                       type: string
                       description: Since when changes have been pending (RFC 3339).
+                    image:
+                      type: string
+                      description: The newer patch that autoUpdate uses in place of spec.mysql.image.
                     credentialsRevision:
                       type: string
                       description: Changes when a new application password requires a restart, as it does with older agents.

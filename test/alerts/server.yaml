@@ -114,6 +114,18 @@ RadonDBClockSkew:
       radondb_automation_condition{demo,condition="ClockSkew",reason="ClocksDiffer"}: 1x3 stale
     fires: []
 
+RadonDBUpdateAvailable:
+  - when: a cluster keeps an older patch
+    at: 61m
+    series:
+      radondb_automation_condition{demo,condition="UpdateAvailable",reason="NewerPatch"}: 1
+    fires: ["{demo}"]
+  - when: the update waits for the maintenance window
+    at: 61m
+    series:
+      radondb_automation_condition{demo,condition="UpdateAvailable",reason="UpdatePending"}: 1
+    fires: []
+
 RadonDBOutOfMemory:
   - when: a member was killed for lack of memory
     at: 1m

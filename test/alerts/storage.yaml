@@ -32,3 +32,22 @@ RadonDBLostMemberNotReplaced:
     series:
       radondb_automation_condition{demo,condition="LostMembersReplaced",reason="NodeGone"}: 1
     fires: []
+
+RadonDBNodeDiskFillsUp:
+  - when: the disk of a node is close to the kubelet's threshold, and another volume is as full
+    at: 6m
+    series:
+      radondb_volume_capacity_bytes{demo-0}: 100
+      radondb_volume_available_bytes{demo-0}: 19
+      radondb_volume_on_node_disk{demo-0}: 1
+      radondb_volume_capacity_bytes{demo-1}: 100
+      radondb_volume_available_bytes{demo-1}: 19
+      radondb_volume_on_node_disk{demo-1}: 0
+    fires: ["{demo-0}"]
+  - when: a quarter of the disk is free
+    at: 6m
+    series:
+      radondb_volume_capacity_bytes{demo-0}: 100
+      radondb_volume_available_bytes{demo-0}: 25
+      radondb_volume_on_node_disk{demo-0}: 1
+    fires: []

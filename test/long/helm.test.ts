@@ -156,7 +156,7 @@ describe('the Helm chart', {
     assert.equal(env['RADONDB_AGENT_IMAGE'], `mirror/agent@${digest}`);
     assert.equal(
       env['RADONDB_MYSQL_IMAGES'],
-      '8.4=docker.io/library/mysql:8.4.13,9.7=mirror/mysql:9.7.4',
+      '8.4=docker.io/library/mysql:8.4.13.1,9.7=mirror/mysql:9.7.4',
     );
     assert.equal(env['RADONDB_LOG_LEVEL'], 'debug');
     assert.equal(webhook.spec.replicas, 3);

@@ -9,8 +9,11 @@ import { layoutArchive } from './layout-archive.ts';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const FOLDER = join(ROOT, '.build/nodes');
 export const MYSQL_IMAGE = DEFAULT_MYSQL_IMAGES['9.7'];
-/** The default of the first release. */
-const RELEASED_MYSQL_IMAGE = 'docker.io/library/mysql:9.7';
+/** The defaults of earlier releases. */
+export const RELEASED_MYSQL_IMAGES = [
+  'docker.io/library/mysql:9.7',
+  'docker.io/library/mysql:9.7.4',
+];
 /** Every node unpacks what is in the image. */
 const UNUSED = ['usr/share/perl', 'usr/share/doc', 'usr/share/man'];
 const BUILD_WITHIN_MS = 240_000;
@@ -94,7 +97,7 @@ export async function mysqlImage(): Promise<string> {
   await layoutArchive({
     file: part,
     name: MYSQL_IMAGE,
-    alias: RELEASED_MYSQL_IMAGE,
+    aliases: RELEASED_MYSQL_IMAGES,
     entrypoint,
     tree,
     without: [...UNUSED, ...programs.map((name) => `usr/bin/${name}`)],

@@ -13,7 +13,7 @@ export interface ArchiveOptions {
   /** `docker.io/library/mysql:9.7` */
   readonly name: string;
   /** A second name of the same image. */
-  readonly alias?: string;
+  readonly aliases?: readonly string[];
   readonly entrypoint: readonly string[];
   /** A whole root, or its files. */
   readonly tree: string | readonly (readonly [string, Buffer])[];
@@ -46,7 +46,7 @@ export async function layoutArchive(options: ArchiveOptions): Promise<void> {
       config,
       layers: [layer],
     });
-    const manifests = [options.name, ...(options.alias ? [options.alias] : [])].map((name) => ({
+    const manifests = [options.name, ...(options.aliases ?? [])].map((name) => ({
       ...manifest,
       annotations: { 'io.containerd.image.name': name },
     }));

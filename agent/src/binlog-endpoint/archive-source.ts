@@ -77,12 +77,12 @@ export class ArchiveSource {
 
   /** The file is already unlinked, so closing it frees its space. */
   async #download(store: Store, span: Span, applied: GtidSet): Promise<FileHandle> {
-    const { temporary } = this.#location;
+    const { temporary, reservedPercent } = this.#location;
     await mkdir(temporary, { recursive: true });
     const path = join(temporary, `binlog-endpoint-${randomUUID()}`);
     const full = new AbortController();
     const checkSpace = async (): Promise<void> => {
-      if (isDiskAtRisk(await spaceOf(temporary)))
+      if (isDiskAtRisk(await spaceOf(temporary, reservedPercent)))
         full.abort(new Error("the primary's volume has no room for the download"));
     };
     await checkSpace();

@@ -22,6 +22,7 @@ export interface ArchiveLocation {
   readonly timeline: string;
   /** A folder for downloads. */
   readonly temporary: string;
+  readonly reservedPercent?: number | undefined;
 }
 
 export interface EntitledAccount {

@@ -11,6 +11,7 @@ import type {
 } from '@radondb/api/agent-protocol';
 import type { LogSettings } from '@radondb/api/logs';
 import type { PauseLimits } from '../core/pause.ts';
+import type { NodeDisk } from './node-disk.ts';
 
 /** A program and its leading arguments, such as a dynamic loader followed by mysqld. */
 export interface CommandSpec {
@@ -124,6 +125,10 @@ export interface AgentConfig {
   readonly singleConsumerAccounts?: readonly string[] | undefined;
   /** The container's memory limit. Absent if it has none, and in a local cluster. */
   readonly memoryLimitBytes?: number | undefined;
+  /** Absent unless the volume is on the disk of a Kubernetes node. */
+  readonly nodeDisk?: NodeDisk;
+  /** The share of that disk that the member leaves free. It changes while the agent runs. */
+  readonly reservedPercent?: number | undefined;
   /** Absent: the cluster has no `spec.backup`. The mounts are named by RADONDB_STORE_*_DIR. */
   readonly backup?: BackupConfig;
   /** `spec.sites`. It changes while the agent runs, so read it each time. */

@@ -8,6 +8,7 @@ import { codeOf, messageOf } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 import { containerLimits } from './container-limits.ts';
 import { exporterAccount } from './exporter-account.ts';
+import { nodeDiskOf } from './node-disk.ts';
 import { type PodEnvironment, podAgentConfig, podMyCnf } from './pod-config.ts';
 import { readStarted, withStartedSettings } from './started-with.ts';
 
@@ -57,9 +58,14 @@ export async function readPodSettings(
     throw new Error(
       `${clusterFile} belongs to cluster ${cluster.clusterId}, but this pod belongs to ${wanted}; the kubelet updates the file within a minute`,
     );
+  // Only a kubelet evicts pods. A missing volume is reported when it is opened.
+  const nodeDisk =
+    place.limits && place.podFolder !== null
+      ? await nodeDiskOf(place.directory, place.podFolder).catch(() => undefined)
+      : undefined;
   try {
     return {
-      config: podAgentConfig(cluster, place),
+      config: { ...podAgentConfig(cluster, place), ...(nodeDisk && { nodeDisk }) },
       credentials: await readCredentials(place, env),
       myCnf: podMyCnf(cluster, place),
       ...{ cluster, place },

@@ -59,12 +59,15 @@ export function lowBelowBytes(space: FillingSpace): number {
 }
 
 export function describeSpace(space: FillingSpace, verdict: 'low' | 'none'): string {
-  const left = `${mebibytes(space.freeBytes)} of ${mebibytes(space.totalBytes)} are free on its data volume`;
+  const { freeBytes, totalBytes, reservedBytes } = space;
+  const left = `${mebibytes(freeBytes)} of ${mebibytes(totalBytes)} are free on its data volume`;
   const stop = stopsBelowBytes(space);
   const what =
     verdict === 'low'
       ? `a primary stops accepting writes below ${mebibytes(stop)}`
       : `as primary it accepts no writes until ${mebibytes(RESUME_FACTOR * stop)} are free`;
+  if (reservedBytes !== undefined)
+    return `${left}, besides ${mebibytes(reservedBytes)} that keep the kubelet from evicting the pod; ${what}: free space on the disk of its node, or lower spec.storage.nodeReservePercent to the kubelet's eviction threshold`;
   return `${left}; ${what}: increase spec.storage.size or free space on its volume`;
 }
 

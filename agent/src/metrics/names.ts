@@ -17,6 +17,10 @@ export const SERVER_METRICS = Object.freeze({
     'radondb_volume_available_bytes',
     'Free space of the file system that holds the data.',
   ],
+  volumeOnNodeDisk: [
+    'radondb_volume_on_node_disk',
+    'Whether the data shares a file system with the kubelet, which evicts pods before it is full.',
+  ],
   certificateExpiry: [
     'radondb_certificate_expiry_timestamp_seconds',
     'Expiry time of the certificate that this member has from the CA of the operator.',

@@ -28,7 +28,7 @@ const INNODB = `SELECT
   (SELECT COUNT FROM information_schema.innodb_metrics WHERE NAME = 'lock_deadlocks') AS deadlocks`;
 
 export interface ServerMetricsParts {
-  readonly config: Pick<AgentConfig, 'directory' | 'tls' | 'link'>;
+  readonly config: Pick<AgentConfig, 'directory' | 'tls' | 'link' | 'nodeDisk'>;
   /** Null while mysqld is down or known to hang. */
   readonly sql: () => Pick<MysqldSql, 'rows'> | null;
   readonly log: Logger;
@@ -95,6 +95,7 @@ export class ServerMetrics {
     try {
       const { totalBytes, freeBytes } = await spaceOf(root);
       samples.push(sampleOf('volumeCapacity', totalBytes), sampleOf('volumeAvailable', freeBytes));
+      samples.push(sampleOf('volumeOnNodeDisk', Number(this.#parts.config.nodeDisk !== undefined)));
       // A binlog can be purged after the index was read.
       const files = await this.#binlogs.list().catch(() => this.#binlogs.list());
       const bytes = files.reduce((sum, file) => sum + file.bytes, 0);

@@ -89,6 +89,8 @@ export class MysqldSqlAdapter implements MysqldSql {
   readonly #onGated: MysqldSqlOptions['onGated'];
   #hasAdmitted = true;
   #nudges = 0;
+  /** Like `9.7.4.1`. Null if the server has no update, or is too old to tell. */
+  #exactVersion: string | null = null;
 
   constructor(options: MysqldSqlOptions) {
     this.#sessions = new PatientSessions(options.target, options.isDiskBusy ?? (async () => false));
@@ -106,6 +108,10 @@ export class MysqldSqlAdapter implements MysqldSql {
   /** Resolves when the agent has logged in. @throws MysqlUnreachableError */
   async connect(deadlineMs: number): Promise<void> {
     await this.#sessions.warm(deadlineMs);
+    const query = 'SELECT VERSION_WITH_UPDATE() AS version';
+    const [row] = await this.rows('read the version', query, { deadlineMs }).catch(() => []);
+    const version = String(row?.['version']);
+    this.#exactVersion = /^(\d+\.){3}[1-9]/.test(version) ? version : null;
   }
 
   /** Discards the connections and cached state of a mysqld that has exited. */
@@ -133,7 +139,8 @@ export class MysqldSqlAdapter implements MysqldSql {
     const rows = await this.rows('read the server status', this.#observationQuery, {
       deadlineMs,
     });
-    const seen = observationOf(only(rows, 'observe'), gate);
+    const read = observationOf(only(rows, 'observe'), gate);
+    const seen = { ...read, version: this.#exactVersion ?? read.version };
     if (durablePartOf === null || containsGtids(seen.executed, seen.retrieved)) return seen;
     return { ...seen, durablyRetrieved: await durablePartOf(seen.retrieved) };
   }

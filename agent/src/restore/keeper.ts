@@ -203,8 +203,9 @@ export class RestoreKeeper {
   async #work(request: StageRestoreRequest, signal: AbortSignal): Promise<Restored | null> {
     const { config, credentials, startWorker: start = startWorker } = this.#parts;
     const { clusterName, directory, listen, mysqld, backup } = config;
-    const { binlogEndpoint, memoryLimitBytes } = config;
-    const member = { clusterName, directory, listen, mysqld, binlogEndpoint, memoryLimitBytes };
+    const { binlogEndpoint, memoryLimitBytes, reservedPercent } = config;
+    const limits = { memoryLimitBytes, reservedPercent };
+    const member = { clusterName, directory, listen, mysqld, binlogEndpoint, ...limits };
     const onMessage = (progress: RestoreProgress): void => {
       this.#report = { id: request.id, state: 'running', progress };
     };

@@ -36,7 +36,8 @@ export async function withResourceLimits<T>(
   outer: AbortSignal,
   work: (room: Room) => Promise<T>,
 ): Promise<T> {
-  const reserveBytes = reserveOf(await around.space(), around);
+  const space = await around.space();
+  const reserveBytes = reserveOf(space, around);
   const serverMemory = async (): Promise<number | undefined> => {
     const free = await around.freeMemory();
     if (free === undefined) return undefined;
@@ -53,7 +54,9 @@ export async function withResourceLimits<T>(
   const signal = anySignal(outer, stop.signal);
   const watching = watch(around, reserveBytes, signal).catch((error: unknown) => stop.abort(error));
   try {
-    return await work({ reserveBytes, serverMemory, signal });
+    // `work` measures the whole file system.
+    const allReservedBytes = reserveBytes + (space.reservedBytes ?? 0);
+    return await work({ reserveBytes: allReservedBytes, serverMemory, signal });
   } catch (error) {
     // An error that the abort caused does not mean that the backup is damaged.
     throw signal.aborted ? signal.reason : error;

@@ -45,7 +45,13 @@ export interface StageInput {
   readonly request: StageRestoreRequest;
   readonly member: Pick<
     AgentConfig,
-    'clusterName' | 'directory' | 'listen' | 'mysqld' | 'binlogEndpoint' | 'memoryLimitBytes'
+    | 'clusterName'
+    | 'directory'
+    | 'listen'
+    | 'mysqld'
+    | 'binlogEndpoint'
+    | 'memoryLimitBytes'
+    | 'reservedPercent'
   >;
   readonly credentials: Pick<AgentCredentials, 'agent' | 'application' | 'replication'>;
 }
@@ -125,7 +131,7 @@ async function stagePlan(
   const around = {
     isInPlace: bootstrap === undefined,
     hasBinlogEndpoint: member.binlogEndpoint === true,
-    space: () => spaceOf(directory),
+    space: () => spaceOf(directory, member.reservedPercent),
     freeMemory: async () => (limit === undefined ? undefined : freeMemoryBytes(limit)),
   };
   // Without a limit, a new cluster can use what its own buffer pool is going to have.

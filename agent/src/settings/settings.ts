@@ -18,6 +18,7 @@ import {
 import { settingsRejected } from '@radondb/api/status';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import type { AgentConfig } from '../config/agent-config.ts';
+import { reservedPercentOf } from '../config/node-disk.ts';
 import type { StartGuard } from '../mysqld/start-guard.ts';
 import type { SettingChange } from '../ports.ts';
 import { type CheckedConfig, isSameConfig } from './checked-config.ts';
@@ -69,7 +70,8 @@ export class Settings {
   #isPartlyApplied = false;
 
   constructor(deps: SettingsDeps) {
-    const { mysql, dynamicRevision, failover, maxLagMs, flowControl } = deps.cluster;
+    const { mysql, dynamicRevision, failover, maxLagMs, flowControl, nodeReservePercent } =
+      deps.cluster;
     const { binlogRetention, logs, election, autoscale, singleConsumerAccounts } = deps.cluster;
     this.#deps = deps;
     this.#sites = deps.cluster.sites;
@@ -82,6 +84,7 @@ export class Settings {
       ...(flowControl && { flowControl }),
       ...(binlogRetention && { binlogRetention }),
       ...(deps.cluster.maxEvidenceBytes && { maxEvidenceBytes: deps.cluster.maxEvidenceBytes }),
+      ...(nodeReservePercent && { nodeReservePercent }),
       ...(logs && { logs }),
       ...(election && { election }),
       ...(autoscale && { autoscale }),
@@ -260,6 +263,10 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     singleConsumerAccounts: { enumerable: true, get: () => settings.ha.singleConsumerAccounts },
     binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
     maxEvidenceBytes: { enumerable: true, get: () => settings.ha.maxEvidenceBytes },
+    reservedPercent: {
+      enumerable: true,
+      get: () => reservedPercentOf(config.nodeDisk, settings.ha.nodeReservePercent),
+    },
     endBlockingSessions: { enumerable: true, get: () => settings.ha.endBlockingSessions },
     requireTls: { enumerable: true, get: () => settings.ha.requireTls },
     readOnly: { enumerable: true, get: () => settings.ha.readOnly },

@@ -255,6 +255,7 @@ function inputOf({ config, credentials }: TaskContext): EndpointInput {
           store: backup.store,
           timeline: timelineFolder({ namespace: backup.namespace, name: clusterName, clusterId }),
           temporary: mysqldLayout(config.directory).temporary,
+          reservedPercent: config.reservedPercent,
         }
       : null,
   };

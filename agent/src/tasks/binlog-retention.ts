@@ -60,7 +60,8 @@ export const binlogRetention: BackgroundTask = {
     let intervalMs = SHORT_INTERVAL_MS;
     while (!signal.aborted) {
       await tickOrThrow(intervalMs, signal);
-      const space = rate.track(await spaceOf(config.directory), clock.monotonicMs());
+      const usable = await spaceOf(config.directory, config.reservedPercent);
+      const space = rate.track(usable, clock.monotonicMs());
       intervalMs =
         space.freeBytes < SHORT_FACTOR * lowBelowBytes(space) ? SHORT_INTERVAL_MS : INTERVAL_MS;
       const keepsNeeded = await statements.sample(space);

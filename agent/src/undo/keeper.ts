@@ -13,7 +13,7 @@ import { startWorker } from '../workers/start-worker.ts';
 import type { UndoInput } from './worker.ts';
 
 interface UndoParts {
-  readonly config: Pick<AgentConfig, 'listen' | 'directory' | 'clusterId'>;
+  readonly config: Pick<AgentConfig, 'listen' | 'directory' | 'clusterId' | 'reservedPercent'>;
   readonly credentials: Pick<AgentCredentials, 'agent'>;
   readonly log: Logger;
 }
@@ -82,6 +82,7 @@ export class UndoKeeper {
       login,
       directory: config.directory,
       clusterId: config.clusterId,
+      reservedPercent: config.reservedPercent,
     };
     const onMessage = (progress: string): void => {
       this.#progress = progress;

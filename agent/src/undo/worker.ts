@@ -14,10 +14,11 @@ export interface UndoInput {
   readonly login: ServerLogin;
   readonly directory: string;
   readonly clusterId: string;
+  readonly reservedPercent?: number | undefined;
 }
 
 export async function main(
-  { request, login, directory, clusterId }: UndoInput,
+  { request, login, directory, clusterId, reservedPercent }: UndoInput,
   { signal, send }: WorkerContext,
 ): Promise<UndoResult> {
   limitGarbage(false);
@@ -34,7 +35,7 @@ export async function main(
       );
     });
   const hasRoom = async (bytes: number): Promise<boolean> => {
-    const space = await spaceOf(dataFolder);
+    const space = await spaceOf(dataFolder, reservedPercent);
     return !isDiskAtRisk({ ...space, freeBytes: space.freeBytes - bytes });
   };
   let last = '';

@@ -42,6 +42,8 @@ const haSettingsSchema = Type.Object({
   binlogRetention: Type.Optional(binlogRetentionSchema),
   /** The size limit of `evidence/`. Absent: nothing is removed from it. */
   maxEvidenceBytes: Type.Optional(count),
+  /** Absent: a volume on the disk of its node is used until it is full. */
+  nodeReservePercent: Type.Optional(count),
   /** Absent: sessions that block an applier are closed only for a change of primary. */
   endBlockingSessions: Type.Optional(Type.Enum(['all', 'voters'])),
   /** Absent: the primary does not serve its binlog to consumers. */

@@ -54,6 +54,8 @@ export interface CompleteMysqlClusterSpec {
     /** Undefined: the Kubernetes cluster's default class. */
     readonly storageClassName?: string | undefined;
     readonly expand?: Expand | undefined;
+    /** Its default depends on the cluster's age; see versions.ts. */
+    readonly nodeReservePercent?: number;
     readonly reclaimPolicy: 'Retain' | 'Delete';
     readonly labels?: Texts;
     readonly annotations?: Texts;

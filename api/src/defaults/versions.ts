@@ -54,6 +54,8 @@ export interface VersionedDefaults {
   readonly exporterImage: string;
   /** The limit of `evidence/`, as a percentage of `spec.storage.size`. 0 means no limit. */
   readonly maxEvidencePercent: number;
+  /** The default of `spec.storage.nodeReservePercent`. */
+  readonly nodeReservePercent: number;
   /** Whether proxy pods are replaced soon after a node loss, and wait for a load balancer. */
   readonly proxyTimings: boolean;
   /** The defaults of `spec.binlog`. */
@@ -82,6 +84,7 @@ const FIRST: VersionedDefaults = {
   tcpKeepalive: false,
   exporterImage: 'prom/mysqld-exporter:v0.18.0',
   maxEvidencePercent: 0,
+  nodeReservePercent: 0,
   proxyTimings: false,
   binlog: { maxAge: '720h', maxVolumePercent: 100 },
 };
@@ -114,6 +117,7 @@ const SECOND: VersionedDefaults = {
   tcpKeepalive: false,
   exporterImage: FIRST.exporterImage,
   maxEvidencePercent: 0,
+  nodeReservePercent: 0,
   proxyTimings: false,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
@@ -150,6 +154,7 @@ const SIXTH: VersionedDefaults = {
   onSlowDisk: true,
   memoryGuard: true,
   threadsFollowRequest: true,
+  nodeReservePercent: 15,
 };
 
 const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH];

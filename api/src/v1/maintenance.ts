@@ -21,6 +21,12 @@ export const maintenanceSchema = Type.Object(
       }),
     }),
     timeZone: Type.Optional(timeZoneSchema),
+    autoUpdate: Type.Optional(
+      Type.Boolean({
+        description:
+          "Whether members are restarted in the window to get the operator's agent, and its MySQL image if that is a newer patch of spec.mysql.image. The series never changes. Default: false.",
+      }),
+    ),
   },
   {
     ...closed,
@@ -43,6 +49,7 @@ export const maintenanceStatusSchema = Type.Object(
       }),
     ),
     pendingSince: text('Since when changes have been pending (RFC 3339).'),
+    image: text('The newer patch that autoUpdate uses in place of spec.mysql.image.'),
     credentialsRevision: text(
       'Changes when a new application password requires a restart, as it does with older agents.',
     ),

@@ -36,7 +36,12 @@ import {
   checkMigrationUpdate,
   warnOfEarlyCutOver,
 } from './migration.ts';
-import { checkImageFollows, checkNoDowngrade, checkVersionKept } from './mysql-version.ts';
+import {
+  checkImageFollows,
+  checkNoDowngrade,
+  checkVersionKept,
+  warnOfEarlierPatch,
+} from './mysql-version.ts';
 import {
   checkLoadBalancerClass,
   checkNetworkPolicy,
@@ -184,6 +189,7 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
   const warnings = [
     // The webhook shows only the first warnings in full.
     ...warnOfForeignKeyUpgrade(old, now),
+    ...warnOfEarlierPatch(before, after),
     ...validation.warnings,
     ...warnOfReplacement(old, now),
     ...warnOfNewUser(old, now),

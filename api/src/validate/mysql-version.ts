@@ -1,8 +1,8 @@
 import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { isNewerSeries } from '../series.ts';
-import type { MysqlClusterSpec } from '../v1/mysql-cluster.ts';
-import type { ChangeRule } from './rule.ts';
+import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
+import type { ChangeRule, FieldWarning } from './rule.ts';
 
 /**
  * MySQL cannot open data that a later series has written.
@@ -59,3 +59,13 @@ export const checkImageFollows: ChangeRule<CompleteMysqlCluster> = (
           message: `is still ${old.image}, the image for ${old.version}: set an image of ${now.version}, or remove the field (null) to use the default image`,
         },
       ];
+
+/** Without `autoUpdate`, `spec.mysql.image` applies again. That is also how to revert a bad patch. */
+export function warnOfEarlierPatch(before: MysqlCluster, after: MysqlCluster): FieldWarning[] {
+  const updated = before.status?.maintenance?.image;
+  const image = after.spec.mysql?.image;
+  const isKept = after.spec.maintenance?.autoUpdate === true || image === undefined;
+  if (updated === undefined || isKept || image !== before.spec.mysql?.image) return [];
+  const message = `without spec.maintenance.autoUpdate, the members are restarted with the older ${image}: to keep their patch, set it to ${updated}`;
+  return [{ field: 'spec.mysql.image', message }];
+}

@@ -24,7 +24,7 @@ type Pod = NonNullable<Spec['pod']>;
 export const COPIED: readonly string[] = Object.entries({
   '': 'replicas',
   '.mysql': 'version image config resources',
-  '.storage': 'size storageClassName',
+  '.storage': 'size storageClassName nodeReservePercent',
   '.binlog': 'maxAge maxVolumePercent',
   '.ha':
     'durability endBlockingSessions maxLag memoryGuard readFallback waitForDDL warmReplicas quorumLossPolicy quorumLossTimeout',

@@ -32,6 +32,7 @@ const NOTICES = [
   'ForeignKeysUnsafe',
   'ResourcesRefused',
   'ClockSkew',
+  'UpdateAvailable',
   'SimulatedAio',
   'SecretsOutdated',
 ];

@@ -84,7 +84,7 @@ export function copyOf(origin: Origin, wanted: NewCluster): Copy {
       'The backup is encrypted. Pass --identity-secret with a Secret that has its age private key',
     );
   const recorded = recordedSpec(origin);
-  const original = recorded ?? cluster?.spec ?? {};
+  const original = recorded ?? (cluster === null ? {} : withRunningPatch(cluster));
   const kept = Object.entries(original).filter(([it]) => !NOT_COPIED.includes(it as keyof Spec));
   const replicas = wanted.replicas ?? original.replicas;
   const earlier = wanted.restore.supersedes === undefined ? earlierTimeline(origin, wanted) : null;
@@ -115,6 +115,11 @@ export function copyOf(origin: Origin, wanted: NewCluster): Copy {
       `An earlier cluster named ${wanted.name} has left timeline ${earlier} in the store. It is kept, and the copy does not contain its writes.`,
   ];
   return { spec, warnings: warnings.filter((it) => it !== false) };
+}
+
+function withRunningPatch({ spec, status }: MysqlCluster): Spec {
+  const image = status?.maintenance?.image;
+  return image === undefined ? spec : { ...spec, mysql: { ...spec.mysql, image } };
 }
 
 /** The settings of the Service are left out: a copy must not take over a node port or a DNS name. */

@@ -7,5 +7,5 @@ version: 0.4.0
 keywords: [mysql, database, high-availability]
 annotations:
   # helm test uses the members' default image, which the nodes already have.
-  radondb.com/image-9.7: docker.io/library/mysql:9.7.4
-  radondb.com/image-8.4: docker.io/library/mysql:8.4.13
+  radondb.com/image-9.7: docker.io/library/mysql:9.7.4.1
+  radondb.com/image-8.4: docker.io/library/mysql:8.4.13.1

@@ -517,6 +517,15 @@ rules:
                 summary: The clocks of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} differ
                 description: Timestamps in the data and restores to a time can be wrong. Run kubectl radondb status to see which clock differs.
                 runbook: docs/runbook/server.md#radondbclockskew
+            - alert: RadonDBUpdateAvailable
+              expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="UpdateAvailable",reason="NewerPatch"}) == 1
+              for: 1h
+              labels:
+                severity: warning
+              annotations:
+                summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} runs an older patch of MySQL"
+                description: It can lack security fixes. Run kubectl radondb status to see the image to set.
+                runbook: docs/runbook/server.md#radondbupdateavailable
             - alert: RadonDBOutOfMemory
               expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="OutOfMemory"}) == 1
               labels:
@@ -610,6 +619,15 @@ rules:
                 summary: A volume of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is not being expanded
                 description: A full volume stops writes. Run kubectl radondb status to see the cause, such as a reached maximum, a quota or an error of the provider.
                 runbook: docs/runbook/storage.md#radondbvolumecannotgrow
+            - alert: RadonDBNodeDiskFillsUp
+              expr: radondb_volume_available_bytes / radondb_volume_capacity_bytes < 0.2 and radondb_volume_on_node_disk == 1
+              for: 5m
+              labels:
+                severity: warning
+              annotations:
+                summary: The node of {{ $labels.namespace }}/{{ $labels.pod }} has {{ $value | humanizePercentage }} of its disk left
+                description: By default, the kubelet evicts the member below 15%. Free space on the node, or enlarge its disk.
+                runbook: docs/runbook/storage.md#radondbnodediskfillsup
             - alert: RadonDBVolumeReplacementRefused
               expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{reason=~"DataDoesNotFit|TooManyVoters"}) == 1
               for: 15m

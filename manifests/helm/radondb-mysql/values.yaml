@@ -8,8 +8,8 @@ images:
   agent: { repository: registry.invalid/mysql-agent, tag: "", digest: "" }
   # Default MySQL images. Each new cluster pins its image, so a change here affects no existing one.
   mysql:
-    "8.4": docker.io/library/mysql:8.4.13
-    "9.7": docker.io/library/mysql:9.7.4
+    "8.4": docker.io/library/mysql:8.4.13.1
+    "9.7": docker.io/library/mysql:9.7.4.1
 # [{name: my-registry}]: for the operator's pods. Each cluster has spec.pod.imagePullSecrets.
 imagePullSecrets: []
 

@@ -63,6 +63,13 @@ groups:
         annotations:
           summary: "The clocks of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} differ"
           description: "Timestamps in the data and restores to a time can be wrong. Run kubectl radondb status to see which clock differs."
+      - alert: RadonDBUpdateAvailable
+        expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="UpdateAvailable",reason="NewerPatch"}) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} runs an older patch of MySQL"
+          description: "It can lack security fixes. Run kubectl radondb status to see the image to set."
       - alert: RadonDBOutOfMemory
         expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="OutOfMemory"}) == 1
         labels: { severity: warning }

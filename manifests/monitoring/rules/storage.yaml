@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: "A volume of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is not being expanded"
           description: "A full volume stops writes. Run kubectl radondb status to see the cause, such as a reached maximum, a quota or an error of the provider."
+      - alert: RadonDBNodeDiskFillsUp
+        expr: radondb_volume_available_bytes / radondb_volume_capacity_bytes < 0.2 and radondb_volume_on_node_disk == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The node of {{ $labels.namespace }}/{{ $labels.pod }} has {{ $value | humanizePercentage }} of its disk left"
+          description: "By default, the kubelet evicts the member below 15%. Free space on the node, or enlarge its disk."
       - alert: RadonDBVolumeReplacementRefused
         expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{reason=~"DataDoesNotFit|TooManyVoters"}) == 1
         for: 15m

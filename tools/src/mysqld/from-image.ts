@@ -10,13 +10,13 @@ type PinnedImage = { readonly tag: string; readonly digest: string; readonly lay
  */
 export const OFFICIAL_IMAGES: Readonly<Record<string, PinnedImage>> = {
   '9.7': {
-    tag: '9.7.4',
-    digest: 'sha256:df90258da46f6e7ff8574ff84f17618aba0765cac749928299c69fd4e7cb8ad8',
+    tag: '9.7.4.1',
+    digest: 'sha256:1f2ca53a9e94ff9f1f313099fa7dc7fb2f72e180ca5b2ef83574031e451bbbf1',
     layerCount: 7,
   },
   '8.4': {
-    tag: '8.4.13',
-    digest: 'sha256:a81d043930e51745522bd5c430961cf8286f0a23f0a9a2a6e0108f7ea71b0902',
+    tag: '8.4.13.1',
+    digest: 'sha256:8c233bad33d520a7aae1c1e619c3a9775f4a1ba2d463d692fada04ec7f40be00',
     layerCount: 7,
   },
 };

@@ -12,13 +12,15 @@ import {
   parseClusterConfig,
   recordOf,
   SEPARATION_REASONS,
+  statefulSetName,
 } from '@radondb/api';
 import { clusterBackupSchema, MYSQL_VERSIONS } from '@radondb/api/v1';
 import { type KubeObject, nameOfKey } from '@radondb/kube';
-import { CONFIG_MAPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, STATEFUL_SETS } from '@radondb/kube/resources';
 import type { Verdict } from '../accounts/verdict.ts';
 import { isStoreOfOriginal } from '../cluster/copy/suspended.ts';
 import type { ReadObject } from '../cluster/observe.ts';
+import { imageIn } from '../cluster/upgrade/facts.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 
 /** A rolling restart that takes longer than this is stuck, and backups matter all the more. */
@@ -47,7 +49,8 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
   if (stored === undefined || stored.metadata.deletionTimestamp !== undefined) return null;
   const object = stored as unknown as MysqlCluster;
   const { backup, ...asked } = applyDefaults(object).spec;
-  const spec = { ...asked, mysql: { ...asked.mysql, ...serverDuringUpgrade(object) } };
+  const server = { ...keptImage(read, stored, asked), ...serverDuringUpgrade(object) };
+  const spec = { ...asked, mysql: { ...asked.mysql, ...server } };
   const isValid = backup !== undefined && checkBackupSpec(backup).length === 0;
   const config = configOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) }));
   const sharesStore =
@@ -60,6 +63,18 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
     replaces: config?.backup?.replaces,
     home: config?.home?.uid,
   };
+}
+
+/** The members can run an earlier default than the operator's, or a newer patch than the spec's. */
+function keptImage(
+  read: ReadObject,
+  { metadata }: KubeObject,
+  { mysql, maintenance }: Pick<CompleteMysqlClusterSpec, 'mysql' | 'maintenance'>,
+): { readonly image?: string } {
+  if (mysql.image !== undefined && maintenance?.autoUpdate !== true) return {};
+  const set = read(STATEFUL_SETS, { ...metadata, name: statefulSetName(metadata.name) });
+  const image = imageIn(recordOf(set?.['spec'])['template']);
+  return image === undefined ? {} : { image };
 }
 
 /** A Job clones a member, so it must run the series of the primary, whatever the spec asks for. */

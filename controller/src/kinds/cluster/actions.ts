@@ -79,6 +79,8 @@ export const EVENT_REASONS = Object.freeze({
   upgradeBlocked: 'UpgradeBlocked',
   /** An upgrade has stopped after at least one member got the new image. */
   upgradeFailed: 'UpgradeFailed',
+  /** The operator's default image is a newer patch than the members run. */
+  updateAvailable: 'UpdateAvailable',
   upgradeCompleted: 'UpgradeCompleted',
   /** An upgrade was rolled back, or withdrawn before it started. */
   upgradeRolledBack: 'UpgradeRolledBack',

@@ -19,6 +19,7 @@ const TYPES: readonly string[] = [
   T.primaryPlaced,
   T.proxyReady,
   T.resourcesRefused,
+  T.updateAvailable,
   SITE_CONDITIONS.archiveReadable,
   SITE_CONDITIONS.backupsMatch,
   SITE_CONDITIONS.certificatesMatch,
@@ -27,7 +28,7 @@ const TYPES: readonly string[] = [
 export function registerConditionMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
   new Gauge({
     name: 'radondb_automation_condition',
-    help: '1 for each condition of storage, memory, autoscaling, maintenance, roles, the proxy, sites, clocks and refusals, with its reason.',
+    help: '1 for each condition of storage, memory, autoscaling, maintenance, roles, the proxy, sites, clocks, refusals and patches, with its reason.',
     labelNames: ['namespace', 'cluster', 'mysql_cluster', 'condition', 'reason'],
     registers: [registry],
     collect() {

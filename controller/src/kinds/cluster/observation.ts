@@ -47,6 +47,8 @@ export interface Observation {
   readonly membersAheadMs?: ReadonlyMap<string, number>;
   readonly apiServerAheadMs?: number;
   readonly operator: OperatorSettings;
+  /** The images that a new cluster would get. `operator` has those that this one keeps. */
+  readonly newestImages?: OperatorSettings['mysqlImages'];
   /** New pods get the agent image that the cluster already has, and not the operator's. */
   readonly keepsAgentImage?: boolean;
   /** Absent only for a new cluster whose Namespace is not in the cache yet. */

@@ -83,6 +83,7 @@ export async function observe(
     objects,
     reports: new Map(),
     operator: { ...deps.operator, agentImage, mysqlImages },
+    newestImages: deps.operator.mysqlImages,
     ...(agentImage !== deps.operator.agentImage && { keepsAgentImage: true }),
     restores: deps.restoresOf?.(cluster) ?? [],
     ...(await observeBootstrap(deps, cluster, signal)),

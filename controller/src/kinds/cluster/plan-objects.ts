@@ -17,12 +17,12 @@ import { covers } from './resources/covers.ts';
 import type { ClusterModel, DesiredObject } from './resources/model.ts';
 import { desiredObjects } from './resources/objects.ts';
 import {
+  AGENT_ANNOTATION,
   type Annotations,
   matchesTemplate,
   podTemplate,
   REVISION_ANNOTATION,
   readerTemplate,
-  revisionOf,
 } from './resources/pod-template.ts';
 import { respelledModels } from './resources/respelled.ts';
 import { ignoredRestarts } from './rollout-restart.ts';
@@ -100,7 +100,7 @@ function templatePlan(
   let respelled: readonly Annotations[] | undefined;
   return {
     annotations: wanted.metadata.annotations,
-    isTemplateSeen: set !== undefined && isSeen(set, revisionOf(wanted)),
+    isTemplateSeen: set !== undefined && isSeen(set, wanted.metadata.annotations),
     isRespelled(pod) {
       respelled ??= respelledModels(model).map((it) => template(it).metadata.annotations);
       return respelled.some((it) => matchesTemplate(pod, it));
@@ -120,12 +120,13 @@ function actionFor({ resource, object }: DesiredObject, observation: Observation
   return { do: 'apply', desired: { resource, object } };
 }
 
-function isSeen(set: KubeObject, revision: string): boolean {
+function isSeen(set: KubeObject, wanted: Annotations): boolean {
   const template = recordOf(recordOf(set['spec'])['template']);
   const annotations = recordOf(recordOf(template['metadata'])['annotations']);
   const observed = Number(recordOf(set['status'])['observedGeneration'] ?? 0);
   return (
-    annotations[REVISION_ANNOTATION] === revision && observed >= (set.metadata.generation ?? 0)
+    [REVISION_ANNOTATION, AGENT_ANNOTATION].every((key) => annotations[key] === wanted[key]) &&
+    observed >= (set.metadata.generation ?? 0)
   );
 }
 

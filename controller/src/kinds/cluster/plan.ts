@@ -63,6 +63,7 @@ import { keepStorage, planStorage } from './storage/plan.ts';
 import { planSnapshotClaims } from './storage/snapshot-claims.ts';
 import { tlsStatus } from './tls/condition.ts';
 import { planTls, type TlsPlan } from './tls/plan.ts';
+import { planUpdate, type UpdatePlan, updateStatus } from './upgrade/patch.ts';
 import { effectsOf, planUpgrade, type UpgradePlan } from './upgrade/plan.ts';
 import { planGuardedRollout } from './upgrade/rollout.ts';
 import { upgradeStatus } from './upgrade/status.ts';
@@ -91,8 +92,9 @@ export function fleetRequeueMs(clusters: number, plannedMs: number, random: numb
 export function planMysqlCluster(observed: Observation): Plan {
   const { cluster: stored, problems } = readSpec(observed);
   const copy = planCopy(observed, stored && withAutoscaledReaders(observed, stored));
-  const { observation, cluster: wanted, kept } = copy;
-  const upgrade = planUpgrade(observation, wanted, kept);
+  const { observation, kept } = copy;
+  const update = planUpdate(observation, copy.cluster);
+  const upgrade = planUpgrade(observation, update.cluster, kept);
   const { cluster } = upgrade;
   const given = kept && { ...kept, version: upgrade.floor };
   const all = [...problems, ...(cluster === null ? [] : keptProblems(observation, cluster, given))];
@@ -105,7 +107,7 @@ export function planMysqlCluster(observed: Observation): Plan {
       ? keepWork(observation)
       : copy.isHeld
         ? { ...keepWork(observation), actions: planHeld(observation, inForce, kept) }
-        : planWork(observation, inForce, kept, { tls, upgrade });
+        : planWork(observation, inForce, kept, { tls, upgrade, update });
   const { rollout, pods, unset, ddl } = work;
   const seen: OperationsInput = {
     cluster: observation.cluster,
@@ -137,6 +139,7 @@ export function planMysqlCluster(observed: Observation): Plan {
     verifyStatus(observation, members),
     ddl === null ? {} : { conditions: [ddlCondition(ddl)], idleRequeueMs: 2 * SOON_MS },
     work.automatic,
+    updateStatus(observation, update, work.automatic.fields?.maintenance),
     work.storage,
     upgradeStatus(observation, upgrade, inForce !== null),
     operations,
@@ -230,24 +233,30 @@ function keepWork(observation: Observation): Work {
   return { rollout: null, pods: [], unset: [], ddl: null, automatic, storage };
 }
 
+interface EarlierPlans {
+  readonly tls: TlsPlan;
+  readonly upgrade: UpgradePlan;
+  readonly update: UpdatePlan;
+}
+
 /** Secrets, then objects, then pods: each stage waits for the one before it. */
 function planWork(
   observation: Observation,
   cluster: CompleteMysqlCluster,
   kept: Kept,
-  { tls, upgrade }: { readonly tls: TlsPlan; readonly upgrade: UpgradePlan },
+  { tls, upgrade, update }: EarlierPlans,
 ): Work {
-  const { members } = namesOf(kept);
-  const pods = podFacts(observation, members);
+  const { operator } = observation;
+  const pods = podFacts(observation, namesOf(kept).members);
   const secrets = planSecrets(observation, cluster, tls.podRevision);
   if (secrets.digests === null) return { ...keepWork(observation), actions: secrets.actions, pods };
-  const { digests } = secrets;
   const gate = maintenanceGate(observation, cluster.spec);
+  const isWindowOpen = gate.isOpen;
   const upgrading = effectsOf(upgrade);
   const { primary } = cluster.spec;
   const roles = primary && selectRoles(observation, primary, namesOf(kept).voters);
   const fit = judgeFit(observation, cluster.spec, namesOf(kept).voters);
-  const declared = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
+  const declared = modelOf({ cluster, kept, secrets: secrets.digests, operator });
   const view = viewOf(observation, kept);
   const ddl = declared.waitForDDL ? ddlOfVoters(view) : null;
   const sized = {
@@ -270,6 +279,8 @@ function planWork(
     revisions,
     oldCertificates: tls.outdated,
     oldAgents: upgrade.outdated ?? [],
+    // An upgrade to another series restarts every member anyway, in an order of its own.
+    autoUpdates: cluster.spec.maintenance?.autoUpdate === true && upgrade.status === undefined,
   };
   const gated = gateRestarts({
     observation,
@@ -294,7 +305,6 @@ function planWork(
   const isUpgrading =
     upgrade.status?.members === undefined &&
     pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
-  const isWindowOpen = gate.isOpen;
   const storage = planStorage({ observation, cluster, kept, model, fit, rollout, isWindowOpen });
   const automatic = planAutomatic({
     observation,
@@ -305,7 +315,7 @@ function planWork(
     restarts: gated,
     rollout,
     leaving: [...due.map(({ name }) => name), ...storage.leaving, ...upgrading.notPromotable],
-    pending: [...storage.pending, ...upgrading.pending],
+    pending: [...storage.pending, ...upgrading.pending, ...update.pending],
   });
   return {
     actions: [

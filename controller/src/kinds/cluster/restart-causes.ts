@@ -5,7 +5,7 @@ import type { Observation } from './observation.ts';
 import { isAskedToRestart } from './operations/plan.ts';
 import type { ObjectsPlan } from './plan-objects.ts';
 import type { PodFacts, Restart } from './pod-facts.ts';
-import { matchesTemplate } from './resources/pod-template.ts';
+import { AGENT_ANNOTATION, matchesTemplate } from './resources/pod-template.ts';
 import { lacksRestart, type Revisions } from './revisions.ts';
 import { awaitsRolloutRestart } from './rollout-restart.ts';
 import { needsRemount } from './storage/expansion.ts';
@@ -26,6 +26,7 @@ export function restartsOf(
     /** Members whose agents cannot reload their renewed certificates. */
     readonly oldCertificates: readonly string[];
     readonly oldAgents: readonly string[];
+    readonly autoUpdates: boolean;
   },
 ): readonly Restart[] {
   const isChanged = !isCurrent(pod, wanted.objects);
@@ -51,6 +52,11 @@ export function restartsOf(
       waitsForWindow: true,
     },
     wanted.oldAgents.includes(pod.name) && AGENT_UPDATE,
+    wanted.autoUpdates &&
+      pod.annotations[AGENT_ANNOTATION] !== observation.operator.agentImage && {
+        cause: 'to update its agent',
+        waitsForWindow: true,
+      },
   ].filter((it) => it !== false);
 }
 

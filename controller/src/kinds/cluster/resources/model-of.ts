@@ -113,6 +113,8 @@ export function modelOf(options: {
         versionedDefaults(kept.defaultsVersion).maxEvidencePercent) /
         100,
     ),
+    nodeReservePercent:
+      spec.storage.nodeReservePercent ?? versionedDefaults(kept.defaultsVersion).nodeReservePercent,
     binlogEndpoint: spec.binlog?.endpoint === true,
     singleConsumerAccounts: spec.binlog?.singleConsumerAccounts,
     routing: spec.routing,

@@ -102,6 +102,7 @@ export interface ClusterModel {
   readonly binlogRetention: BinlogRetention | null;
   /** 0 means no limit. */
   readonly maxEvidenceBytes: number;
+  readonly nodeReservePercent: number;
   readonly endBlockingSessions: 'all' | 'voters' | 'none';
   readonly binlogEndpoint?: boolean;
   readonly singleConsumerAccounts?: readonly string[] | undefined;

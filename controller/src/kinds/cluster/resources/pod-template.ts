@@ -37,6 +37,8 @@ export const REVISION_ANNOTATION = 'radondb.com/revision';
  * either digest matches, so the pods of earlier releases, which lack this one, stay current.
  */
 export const STATIC_REVISION_ANNOTATION = 'radondb.com/static-revision';
+/** The image of the init container, which an admission webhook may have rewritten in the pod. */
+export const AGENT_ANNOTATION = 'radondb.com/agent-image';
 export const MYSQL_CONTAINER = 'mysql';
 
 /** The time for a primary to switch over, and then for mysqld to flush its buffer pool. */
@@ -131,6 +133,7 @@ function templateOf(model: ClusterModel, part: Part) {
         ...annotations,
         [REVISION_ANNOTATION]: digestOf(splitConfigAsOldAgent),
         [STATIC_REVISION_ANNOTATION]: digestOf(splitConfig),
+        [AGENT_ANNOTATION]: model.operator.agentImage,
       },
     },
     spec,

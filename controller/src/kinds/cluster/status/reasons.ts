@@ -24,6 +24,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   /** Present only while the clock of a member or of the API server differs from the controller's. */
   clockSkew: 'ClockSkew',
   foreignKeysUnsafe: 'ForeignKeysUnsafe',
+  /** Present only while a member runs an older patch of MySQL than the operator's default. */
+  updateAvailable: 'UpdateAvailable',
   /** A change waits for the maintenance window. */
   maintenancePending: 'MaintenancePending',
   /** The primary is where spec.primary wants it. */
@@ -68,6 +70,10 @@ export const CONTROLLER_REASONS = Object.freeze({
   noRoomForWorkers: 'NoRoomForWorkers',
   /** OutOfMemory: the kernel killed mysqld or its container. */
   oomKilled: 'OOMKilled',
+  /** UpdateAvailable: the cluster keeps its image until its spec changes. */
+  newerPatch: 'NewerPatch',
+  /** UpdateAvailable: the pod template has the patch, or gets it in the maintenance window. */
+  updatePending: 'UpdatePending',
   /** ForeignKeysUnsafe: MySQL 9.7 enforces foreign keys in the SQL layer. */
   nativeForeignKeysOff: 'NativeForeignKeysOff',
   /** Initialized, Ready, Reconciling: spec.initSql has not finished. */

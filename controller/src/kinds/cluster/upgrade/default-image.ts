@@ -3,7 +3,9 @@ import type { Observation } from '../observation.ts';
 import type { OperatorSettings } from '../resources/model-of.ts';
 import { podImage, templateImage } from './facts.ts';
 
-const STOCK = /^(?:docker\.io\/library\/)?mysql:(8\.4|9\.7)(?:\.\d+)?$/;
+const STOCK = /^(?:docker\.io\/library\/)?mysql:(8\.4|9\.7)(?:\.\d+){0,2}$/;
+/** `helm upgrade --reuse-values` and copied manifests keep the defaults of an earlier release. */
+const EARLIER_DEFAULTS = ['docker.io/library/mysql:9.7.4', 'docker.io/library/mysql:8.4.13'];
 
 /**
  * The images for a cluster whose spec names none. Each release may name a newer patch version as
@@ -21,6 +23,8 @@ export function mysqlImagesFor(
       .find(Boolean);
   const [image, series] = STOCK.exec(running ?? '') ?? [];
   if (image === undefined || (series !== '8.4' && series !== '9.7')) return configured;
-  const isDefault = isSameImage(DEFAULT_MYSQL_IMAGES[series], configured[series]);
+  const isDefault = [DEFAULT_MYSQL_IMAGES[series], ...EARLIER_DEFAULTS].some((it) =>
+    isSameImage(it, configured[series]),
+  );
   return isDefault ? { ...configured, [series]: image } : configured;
 }

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { existsSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { test } from 'node:test';
+import { spaceOf } from '@radondb/runtime/files';
+import { nodeDiskOf, reservedPercentOf } from '../src/config/node-disk.ts';
+import { classifySpace, describeSpace } from '../src/core/disk-space.ts';
+
+const hasSecondDevice =
+  existsSync('/dev/shm') && statSync('/dev/shm').dev !== statSync(tmpdir()).dev;
+
+test('a volume is on the disk of the node if it shares the device of an emptyDir', {
+  skip: !hasSecondDevice && 'there is no second file system',
+}, async () => {
+  assert.ok((await nodeDiskOf(tmpdir(), tmpdir())).freePercentAtStart > 0);
+  assert.equal(await nodeDiskOf('/dev/shm', tmpdir()), undefined);
+});
+
+test('a member that starts below the reserve takes the next usual threshold', () => {
+  const reserved = (free, wanted) => reservedPercentOf({ freePercentAtStart: free }, wanted);
+  assert.deepEqual(
+    [60, 14, 8, 3].map((free) => reserved(free, 15)),
+    [15, 10, 5, 0],
+  );
+  assert.deepEqual(
+    [undefined, 0, 7, 30].map((wanted) => reserved(60, wanted)),
+    [0, 0, 7, 30],
+  );
+  assert.equal(reservedPercentOf(undefined, 15), 0);
+});
+
+test('the reserve counts as used, and the message names its field', async () => {
+  const space = await spaceOf(tmpdir(), 100);
+  assert.deepEqual([space.freeBytes, space.reservedBytes], [0, space.totalBytes]);
+  assert.equal(classifySpace(space, 'enough'), 'none');
+  assert.match(describeSpace(space, 'none'), /lower spec\.storage\.nodeReservePercent/);
+});
