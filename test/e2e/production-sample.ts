@@ -9,9 +9,9 @@ import { runCli } from '../../cli/test/run-cli.ts';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
 import { prepareImages } from '../nodes/images.ts';
-import { installOperator, ok } from '../nodes/operator.ts';
+import { installOperator, OPERATOR_NAMESPACE, ok } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
-import { HOST_ADDRESS } from '../nodes/places.ts';
+import { CLUSTER_DOMAIN, HOST_ADDRESS, IS_IPV6 } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
 import { saveWitness } from '../nodes/witness.ts';
 import { type Minio, startMinio } from '../support/minio.ts';
@@ -63,7 +63,12 @@ export class ProductionSample extends DeployedCluster {
     edit(spec, schedule.spec);
     const { accessKeyId, secretAccessKey } = this.minio.credentials;
     const stringData = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
-    objects.unshift({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'shop-s3' }, stringData });
+    objects.unshift({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'shop-s3' },
+      stringData,
+    });
     for (const { metadata } of objects) metadata.namespace = 'shop';
     await applyTo(this.nodes.kubectl, join(this.nodes.folder, 'shop.json'), objects);
   }
@@ -98,7 +103,10 @@ export class ProductionSample extends DeployedCluster {
  * Starts the nodes and the operator, runs `work`, and exits. The logs of a failure are kept.
  * @param options those of `startNodeCluster`, and the time limit
  */
-export async function runOnNodes({ withinMs, ...options }, work: (it: ProductionSample) => unknown) {
+export async function runOnNodes(
+  { withinMs, ...options },
+  work: (it: ProductionSample) => unknown,
+) {
   const programs = await findPrograms(process.env);
   const images = await enterOwnMachine(prepareImages);
   const signal = AbortSignal.timeout(withinMs);
@@ -108,6 +116,11 @@ export async function runOnNodes({ withinMs, ...options }, work: (it: Production
   try {
     for (const archive of images) await nodes.importImages(archive);
     await installOperator(nodes);
+    if (IS_IPV6) {
+      const controller = ['-n', OPERATOR_NAMESPACE, 'deployment/radondb-controller'];
+      await ok(nodes, ['set', 'env', ...controller, `RADONDB_CLUSTER_DOMAIN=${CLUSTER_DOMAIN}`]);
+      await ok(nodes, ['rollout', 'status', ...controller], 180_000);
+    }
     for (const { place } of nodes.nodes)
       await ok(nodes, ['label', 'node', place.name, `topology.kubernetes.io/zone=${place.name}`]);
     await ok(nodes, ['create', 'namespace', 'shop']);

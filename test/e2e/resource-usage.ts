@@ -37,7 +37,9 @@ export async function usageOfPod(pod): Promise<Usage> {
   const { name, labels } = pod.metadata;
   const isMember = labels['radondb.com/cluster'] !== undefined;
   const port = pod.metadata.namespace === 'shop' ? 9104 : 8080;
-  const parts = { [name]: { series: (await scrape(`http://${pod.status.podIP}:${port}/metrics`)).size } };
+  const parts = {
+    [name]: { series: (await scrape(`http://${pod.status.podIP}:${port}/metrics`)).size },
+  };
   for (const { pid, program } of processesIn(pod)) {
     const status = read(`/proc/${pid}/status`);
     parts[`${name}/${program}`] ??= {

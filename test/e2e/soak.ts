@@ -97,7 +97,9 @@ await runOnNodes({ nodes: 1, withinMs: (minutes + 20) * 60_000 }, async (shop) =
   const stored = await shop.sql(logins[0], 'SELECT n FROM steady');
   for (const writer of writers) writer.assertStored(stored);
   const { epoch } = await shop.status();
-  say(`${rows.join(' + ')} rows, ${connections} connections, epoch ${epoch}, ${backups.size} backups`);
+  say(
+    `${rows.join(' + ')} rows, ${connections} connections, epoch ${epoch}, ${backups.size} backups`,
+  );
   assert.ok(epoch > minutes / SWITCHOVER_MINUTES, 'a switchover has failed');
   assert.ok(backups.size >= minutes / 15, 'a backup is missing');
   assert.deepEqual(

@@ -1,6 +1,7 @@
 /** A whole Kubernetes with real nodes, all on this machine and apart from it. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runCommand } from '@radondb/tools';
 import { eventually } from '../support/wait.ts';
 import { controlGroupTops, createNodeGroups } from './control-groups.ts';
 import { type ControlPlane, startControlPlane } from './control-plane.ts';
@@ -33,6 +34,8 @@ export interface NodeCluster {
 /** Call `enterOwnMachine` first. @param onStep is told what has been reached. @throws Error with a log's end; nothing is left then */
 export async function startNodeCluster(options: {
   readonly nodes: number;
+  /** Gives each node a disk of this size, such as `4G`, and the kubelet's default thresholds. */
+  readonly diskSize?: string;
   readonly programs: Programs;
   readonly signal: AbortSignal;
   readonly onStep: (what: string) => void;
@@ -62,7 +65,9 @@ export async function startNodeCluster(options: {
     const { kubeconfig, caFile, kubectl } = plane;
     for (const place of places) {
       const controlGroup = `${janitor.controlGroup}/${place.name}`;
-      const more = { programs, kubeconfig, caFile, controlGroup, signal };
+      const hasOwnDisk = options.diskSize !== undefined;
+      if (hasOwnDisk) await mountDisk(join(folder, place.name), options.diskSize);
+      const more = { programs, kubeconfig, caFile, controlGroup, hasOwnDisk, signal };
       nodes.push(new RealNode({ place, places, folder: join(folder, place.name), ...more }));
     }
     await Promise.all(
@@ -91,6 +96,13 @@ export async function startNodeCluster(options: {
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new Error(`${why}\nlogs were saved: ${logs}`, { cause });
   }
+}
+
+/** The janitor unmounts it, which also frees its loop device. */
+async function mountDisk(folder: string, size: string): Promise<void> {
+  const script = 'mkdir "$0" && mkfs.ext4 -q "$0.img" "$1" && mount -o loop "$0.img" "$0"';
+  const { code, stderr } = await runCommand({ file: 'sh', args: ['-c', script, folder, size] });
+  if (code !== 0) throw new Error(`Cannot create the disk of a node: ${stderr}`);
 }
 
 const READY = 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}';

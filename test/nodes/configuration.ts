@@ -1,6 +1,6 @@
 /** The files that a node's and the control plane's programs read. */
 
-import { HOST_ADDRESS, type Place, POD_NETWORK } from './places.ts';
+import { CLUSTER_DOMAIN, HOST_ADDRESS, IS_IPV6, type Place, POD_NETWORK } from './places.ts';
 import type { Programs } from './programs.ts';
 
 /** The image of a pod's sandbox; see pause-image.ts. */
@@ -56,7 +56,7 @@ export function networkConfig(folder: string, { podNetwork }: Place): object {
           type: 'host-local',
           dataDir: `${folder}/ipam`,
           ranges: [[{ subnet: podNetwork }]],
-          routes: [{ dst: '0.0.0.0/0' }],
+          routes: [{ dst: IS_IPV6 ? '::/0' : '0.0.0.0/0' }],
         },
       },
       { type: 'portmap', capabilities: { portMappings: true } },
@@ -70,6 +70,8 @@ export function kubeletConfig(parts: {
   readonly place: Place;
   readonly caFile: string;
   readonly controlGroup: string;
+  /** It then has the default thresholds for evictions and image removal. */
+  readonly hasOwnDisk: boolean;
 }): object {
   const { folder, place, caFile, controlGroup } = parts;
   return {
@@ -80,15 +82,17 @@ export function kubeletConfig(parts: {
     cgroupDriver: 'cgroupfs',
     cgroupRoot: controlGroup,
     enforceNodeAllocatable: [],
-    evictionHard: {
-      'memory.available': '50Mi',
-      'nodefs.available': '1%',
-      'imagefs.available': '1%',
-    },
-    imageGCHighThresholdPercent: 100,
+    ...(!parts.hasOwnDisk && {
+      evictionHard: {
+        'memory.available': '50Mi',
+        'nodefs.available': '1%',
+        'imagefs.available': '1%',
+      },
+      imageGCHighThresholdPercent: 100,
+    }),
     containerRuntimeEndpoint: `unix://${CONTAINERD_SOCKET}`,
     failSwapOn: false,
-    clusterDomain: 'cluster.local',
+    clusterDomain: CLUSTER_DOMAIN,
     clusterDNS: [HOST_ADDRESS],
     resolvConf: `${folder}/resolv.conf`,
     podLogsDir: `${folder}/pod-logs`,
@@ -120,14 +124,14 @@ export function proxyConfig(kubeconfig: string, address: string): object {
 export function dnsConfig(kubeconfig: string): string {
   return `.:53 {
   errors
-  kubernetes cluster.local in-addr.arpa {
+  kubernetes ${CLUSTER_DOMAIN} in-addr.arpa ip6.arpa {
     kubeconfig ${kubeconfig}
     pods insecure
     ttl 30
   }
   cache 30 {
-    disable success cluster.local
-    disable denial cluster.local
+    disable success ${CLUSTER_DOMAIN}
+    disable denial ${CLUSTER_DOMAIN}
   }
 }
 `;

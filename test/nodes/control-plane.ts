@@ -8,11 +8,11 @@ import { openCredentials } from '../../box/src/kube/credentials.ts';
 import { renderKubeconfig } from '../../box/src/kube/identity-kubeconfig.ts';
 import { type KubeProcess, startProcess } from '../../box/src/kube/kube-process.ts';
 import { dnsConfig, proxyConfig } from './configuration.ts';
-import { HOST_ADDRESS, SERVICE_NETWORK } from './places.ts';
+import { API_SERVICE_ADDRESS, HOST_ADDRESS, IS_IPV6, SERVICE_NETWORK } from './places.ts';
 import type { Programs } from './programs.ts';
 
 const READY_WITHIN_MS = 180_000;
-const API_ADDRESSES = [HOST_ADDRESS, '10.96.0.1'];
+const API_ADDRESSES = [HOST_ADDRESS, API_SERVICE_ADDRESS];
 /** Those that clients and controllers are on: it has rules for Services, and runs no pods. */
 const HOST = 'control-plane';
 
@@ -106,7 +106,8 @@ async function prepare(folder: string, programs: Programs) {
   await writeFile(files.certificate, leaf.certificate);
   await writeFile(files.key, leaf.key);
   const kubeconfig = join(folder, 'admin.kubeconfig');
-  const server = { url: `https://${HOST_ADDRESS}:6443`, caPem: authority.certificate };
+  const host = IS_IPV6 ? `[${HOST_ADDRESS}]` : HOST_ADDRESS;
+  const server = { url: `https://${host}:6443`, caPem: authority.certificate };
   await writeFile(kubeconfig, renderKubeconfig(server, { token: adminToken }), { mode: 0o600 });
   const socket = join(folder, 'etcd.sock');
   const dataDir = join(folder, 'etcd');

@@ -106,6 +106,24 @@ export async function mysqlImage(): Promise<string> {
   return file;
 }
 
+/** Stands for the newest official image: the same server, edited to report the fourth part of that tag. */
+export async function updatedMysqlImage(): Promise<string> {
+  const [tree, file] = [join(FOLDER, 'mysql-updated'), join(FOLDER, 'mysql-updated.tar')];
+  const version = MYSQL_IMAGE.split(':')[1] ?? '';
+  const built = version.replace(/\d+$/, '0').replaceAll('.', '[.]');
+  const script = 'cp -al "$1" "$0" && LC_ALL=C sed -i "s/$2/$3/g" "$0/usr/sbin/mysqld"';
+  const args = ['-c', script, tree, await debianRoot(), built, version];
+  try {
+    const { code, stderr } = await runCommand({ file: 'sh', args });
+    if (code !== 0) throw new Error(`the image ${MYSQL_IMAGE} cannot be built: ${stderr}`);
+    const [entrypoint, without] = [['/usr/sbin/mysqld'], [...UNUSED, 'usr/bin']];
+    await layoutArchive({ file, name: MYSQL_IMAGE, entrypoint, tree, without });
+    return file;
+  } finally {
+    await rm(tree, { recursive: true, force: true });
+  }
+}
+
 async function debianRoot(): Promise<string> {
   const { mysqld } = await findMysqld({ env: process.env, fetch: 'never' });
   const tree = /^(\/.+)\/usr\/sbin\/mysqld$/.exec(mysqld.args.at(-1) ?? '')?.[1];

@@ -19,6 +19,7 @@ while :; do
     [ -d "$top/$GROUP" ] && find "$top/$GROUP" -depth -type d -exec rmdir {} + 2>/dev/null
   done
   left=$(find $GROUPS_IN -maxdepth 1 -name "$GROUP")
+  for disk in "$FOLDER"/*.img; do [ -f "$disk" ] && umount -l "\${disk%.img}"; done 2>/dev/null
   rm -rf "$FOLDER" 2>/dev/null
   [ -z "$left" ] && [ ! -e "$FOLDER" ] && exit 0
   tries=$((tries + 1))

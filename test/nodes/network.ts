@@ -1,19 +1,24 @@
 /** The bridge between the nodes and the cables to it. A node is cut off by taking its cable's end down. */
 import { runCommand } from '@radondb/tools';
-import { HOST_ADDRESS, type Place } from './places.ts';
+import { HOST_ADDRESS, HOST_PREFIX, IS_IPV6, type Place } from './places.ts';
 
 const BRIDGE = 'nodes';
+/** Duplicate address detection would make each new IPv6 address unusable for a second. */
+const FORWARD = IS_IPV6
+  ? 'cd /proc/sys/net/ipv6/conf && echo 1 > all/forwarding && echo 0 > default/accept_dad'
+  : 'echo 1 > /proc/sys/net/ipv4/ip_forward';
+const NO_DAD = IS_IPV6 ? ' nodad' : '';
 
 /** In this process's own network. */
 export async function openNetwork(places: readonly Place[]): Promise<void> {
   await ip('link set lo up');
+  await shell(FORWARD);
   await ip(`link add ${BRIDGE} type bridge`);
-  await ip(`addr add ${HOST_ADDRESS}/24 dev ${BRIDGE}`);
+  await ip(`addr add ${HOST_ADDRESS}/${HOST_PREFIX} dev ${BRIDGE}${NO_DAD}`);
   await ip(`link set ${BRIDGE} up`);
   // Addresses of Services are on no link; kube-proxy rewrites them on their way out.
-  await ip(`route add default dev ${BRIDGE}`);
+  await ip(`${IS_IPV6 ? '-6' : '-4'} route add default dev ${BRIDGE}`);
   for (const { podNetwork, address } of places) await ip(`route add ${podNetwork} via ${address}`);
-  await shell('echo 1 > /proc/sys/net/ipv4/ip_forward');
 }
 
 /** Connects the namespace of that process, and tells it the way to the pods of the others. */
@@ -24,11 +29,11 @@ export async function connect(place: Place, places: readonly Place[], init: numb
   await ip(`link set ${cable} master ${BRIDGE} up`);
   const others = places.filter(({ name }) => name !== place.name);
   const words = [
-    `ip addr add ${place.address}/24 dev eth0`,
+    `ip addr add ${place.address}/${HOST_PREFIX} dev eth0${NO_DAD}`,
     'ip link set eth0 up',
     `ip route add default via ${HOST_ADDRESS}`,
     ...others.map(({ podNetwork, address }) => `ip route add ${podNetwork} via ${address}`),
-    'echo 1 > /proc/sys/net/ipv4/ip_forward',
+    FORWARD,
   ].join(' && ');
   await shell(`nsenter --target ${init} --net --mount --pid sh -c '${words}'`);
 }

@@ -27,6 +27,8 @@ export interface NodeOptions {
   readonly caFile: string;
   /** Of this node alone: its kubelet ends whatever it does not know below it. */
   readonly controlGroup: string;
+  /** The folder is a file system of its own. */
+  readonly hasOwnDisk: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -65,13 +67,13 @@ export class RealNode {
 
   /** From here on it takes pods. */
   async join(): Promise<void> {
-    const { place, folder, programs, kubeconfig, caFile, controlGroup } = this.#options;
+    const { place, folder, programs, kubeconfig, caFile, controlGroup, hasOwnDisk } = this.#options;
     const write = async (name: string, value: object): Promise<string> => {
       const path = join(folder, name);
       await writeFile(path, JSON.stringify(value));
       return path;
     };
-    const config = kubeletConfig({ folder, place, caFile, controlGroup });
+    const config = kubeletConfig({ folder, place, caFile, controlGroup, hasOwnDisk });
     const kubelet = await this.#start('kubelet', [
       programs.kubelet,
       `--config=${await write('kubelet.json', config)}`,

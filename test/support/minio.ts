@@ -26,7 +26,8 @@ export async function startMinio(
   options: { host?: string; tls?: { cert: string; key: string }; env?: NodeJS.ProcessEnv } = {},
 ) {
   if (program === null) throw new Error(String(withoutMinio));
-  const { host = '127.0.0.1', tls } = options;
+  const { host: address = '127.0.0.1', tls } = options;
+  const host = address.includes(':') ? `[${address}]` : address;
   const folder = await mkdtemp(join(tmpdir(), 'minio-'));
   const [port] = await freePorts(1);
   const bucket = 'backups';

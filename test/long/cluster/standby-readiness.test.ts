@@ -141,6 +141,15 @@ describe('a standby that may become production', {
     await servesReads(west, false);
   });
 
+  it('has a load history of its lead, with the lag of a site that is cut off', async () => {
+    await eventually('the history has more lag than maxLag', async () => {
+      const top = async (...more) =>
+        JSON.parse(await west.command('top', 'west', '--since', '5m', '-o', 'json', ...more));
+      assert.ok((await top()).total.recordedSeconds > 30);
+      return (await top('west-0')).total.lagMs > 8_000;
+    });
+  });
+
   it('keeps every password after a promotion, with or without the MysqlUser', async () => {
     assert.match(
       await command(west, 'site', 'promote', 'west', '--accept-data-loss'),
