@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { spaceOf } from '@radondb/runtime/files';
 import { nodeDiskOf, reservedPercentOf } from '../src/config/node-disk.ts';
+import { isDiskAtRisk } from '../src/core/binlog-purge.ts';
 import { classifySpace, describeSpace } from '../src/core/disk-space.ts';
 
 const hasSecondDevice =
@@ -26,6 +27,7 @@ test('a member that starts below the reserve takes the next usual threshold', ()
     [undefined, 0, 7, 30].map((wanted) => reserved(60, wanted)),
     [0, 0, 7, 30],
   );
+  assert.equal(reserved(19.5, 20), 15);
   assert.equal(reservedPercentOf(undefined, 15), 0);
 });
 
@@ -34,4 +36,11 @@ test('the reserve counts as used, and the message names its field', async () => 
   assert.deepEqual([space.freeBytes, space.reservedBytes], [0, space.totalBytes]);
   assert.equal(classifySpace(space, 'enough'), 'none');
   assert.match(describeSpace(space, 'none'), /lower spec\.storage\.nodeReservePercent/);
+});
+
+test('nothing happens before the kubelet would remove unused images, at 16% free', () => {
+  for (const totalBytes of [20, 40, 100, 2_000].map((it) => it * 2 ** 30)) {
+    const space = { totalBytes, freeBytes: totalBytes * 0.0101, reservedBytes: totalBytes * 0.15 };
+    assert.deepEqual([classifySpace(space, 'enough'), isDiskAtRisk(space)], ['enough', false]);
+  }
 });

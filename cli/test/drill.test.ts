@@ -218,3 +218,19 @@ test('a drill has no second store', () => {
   assert.doesNotMatch(JSON.stringify([spec, copy]), /elsewhere/);
   assert.deepEqual(notCopied, ['spec.backup.copy']);
 });
+
+test('a drill runs the patch of the cluster, and can use its Spot nodes', () => {
+  const evict = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
+  const job = { annotations: { ...evict, other: 'a' } };
+  const backup = { store: { volume: { claimName: 'store' } }, job };
+  const { spec } = planDrill(
+    {
+      metadata: { name: 'shop' },
+      spec: { mysql: { image: 'mysql:9.7.4' }, backup },
+      status: { maintenance: { image: 'mysql:9.7.4.1' } },
+    },
+    'abc',
+    false,
+  );
+  assert.deepEqual([spec.mysql.image, spec.backup.job.annotations], ['mysql:9.7.4.1', evict]);
+});

@@ -73,7 +73,11 @@ await runOnNodes({ nodes: 3, withinMs: 1_700_000 }, async (shop) => {
   await shop.sql(logins[0], 'CREATE TABLE IF NOT EXISTS steady (n INT PRIMARY KEY)');
   const writers = logins.map(
     (login, index) =>
-      new SteadyWriter({ connect: () => createConnection(login), first: index * 1e6, pauseMs: 100 }),
+      new SteadyWriter({
+        connect: () => createConnection(login),
+        first: index * 1e6,
+        pauseMs: 100,
+      }),
   );
   await failOver(shop, writers);
   const { primary, members } = await shop.status();
@@ -87,7 +91,18 @@ await runOnNodes({ nodes: 3, withinMs: 1_700_000 }, async (shop) => {
   await until('the archive has every write', async () =>
     (await shop.status()).recoverable.some(({ to }) => Date.parse(to) > stoppedMs),
   );
-  say(await shop.radondb('restore', 'shop', '--into', 'copy', '--replicas', '1', '--no-backup', ...WAIT));
+  say(
+    await shop.radondb(
+      'restore',
+      'shop',
+      '--into',
+      'copy',
+      '--replicas',
+      '1',
+      '--no-backup',
+      ...WAIT,
+    ),
+  );
   for (const login of [logins[0], await shop.login('copy-primary', 'copy')]) {
     const rows = await shop.sql(login, 'SELECT n FROM steady');
     for (const writer of writers) writer.assertStored(rows, login.host);

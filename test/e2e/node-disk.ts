@@ -45,8 +45,13 @@ await runOnNodes({ nodes: 1, diskSize: '4G', withinMs: 900_000 }, async (shop) =
   writer.assertStored(await shop.sql(login, 'SELECT n FROM steady'));
   const metrics = await scrape(`http://${pod.ip}:9104/metrics`);
   assert.equal(metrics.get('radondb_volume_on_node_disk'), 1);
-  assert.ok(metrics.get('radondb_binlog_purged_files_total{needed="false"}') > 0, 'nothing was purged');
-  say(`reads continue with ${((100 * (await spaceOf(folder)).freeBytes) / totalBytes).toFixed(1)}% free`);
+  assert.ok(
+    metrics.get('radondb_binlog_purged_files_total{needed="false"}') > 0,
+    'nothing was purged',
+  );
+  say(
+    `reads continue with ${((100 * (await spaceOf(folder)).freeBytes) / totalBytes).toFixed(1)}% free`,
+  );
 
   await shop.patch({ storage: { nodeReservePercent: 0 } });
   await writer.writes(5);

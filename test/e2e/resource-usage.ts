@@ -6,7 +6,7 @@ import { scrape } from '../support/monitoring/exposition.ts';
 /** By `OWNER MEASURE`, such as `shop-0/mysqld memoryMiB`. */
 export type Usage = Record<string, number>;
 
-/** The growth that counts as none: the larger of this amount and 3%. */
+/** The growth that counts as none: the larger of this amount and 2%. */
 const NOISE = { memoryMiB: 3, openFiles: 4, threads: 3, series: 2, files: 6, MiB: 10, objects: 4 };
 
 const read = (path) => {
@@ -60,14 +60,15 @@ export async function usageOfPod(pod): Promise<Usage> {
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
-/** The median of each quarter of the run. A figure grows if its last is above all earlier ones. */
+/** The median of each quarter of the run. The first is the warm-up, and a figure grows if it keeps rising after that. */
 export function trends(samples: readonly Usage[]) {
   const size = samples.length / 4;
   const quarters = [0, 1, 2, 3].map((it) => samples.slice(it * size, (it + 1) * size));
   return [...new Set(samples.flatMap(Object.keys))].toSorted().map((name) => {
     const medians = quarters.map((part) => median(part.map((it) => it[name] ?? 0)));
-    const before = Math.max(...medians.slice(0, 3));
-    const noise = Math.max(NOISE[name.split(' ')[1]], before * 0.03);
-    return { name, medians, grows: medians[3] - before > noise };
+    const [, second, third, last] = medians;
+    const before = third < last ? Math.min(second, third) : last;
+    const noise = Math.max(NOISE[name.split(' ')[1]], before * 0.02);
+    return { name, medians, grows: last - before > noise };
   });
 }

@@ -6,8 +6,8 @@ export interface NodeDisk {
   readonly freePercentAtStart: number;
 }
 
-/** The kubelet's default threshold for a disk without images, and the threshold of k3s. */
-const LOWER_THRESHOLDS = [10, 5];
+/** The kubelet's default thresholds for a disk with and without images, and that of k3s. */
+const USUAL_THRESHOLDS = [15, 10, 5];
 
 /**
  * Undefined if the volume has a file system of its own.
@@ -30,6 +30,6 @@ export async function nodeDiskOf(volume: string, podFolder: string): Promise<Nod
  */
 export function reservedPercentOf(disk: NodeDisk | undefined, wanted = 0): number {
   if (disk === undefined) return 0;
-  const thresholds = [wanted, ...LOWER_THRESHOLDS];
+  const thresholds = [wanted, ...USUAL_THRESHOLDS];
   return thresholds.find((it) => it <= wanted && it < disk.freePercentAtStart) ?? 0;
 }

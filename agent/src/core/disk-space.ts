@@ -7,6 +7,11 @@ export type SpaceVerdict = 'enough' | 'low' | 'none';
 const MIB = 1024 ** 2;
 const STOP = { share: 0.01, least: 32 * MIB, most: 256 * MIB } as const;
 const WARN = { share: 0.05, least: 128 * MIB, most: 2048 * MIB } as const;
+/**
+ * The kubelet lets unused images pile up until 1% before its eviction threshold. Above the reserve of
+ * a node's disk, all fixed thresholds must fit into that 1%, or a healthy node would stay below them.
+ */
+const NODE_DISK_SCALE = 0.2;
 /** Writes resume at this multiple of the stop threshold, to prevent flapping. */
 const RESUME_FACTOR = 2;
 
@@ -72,10 +77,11 @@ export function describeSpace(space: FillingSpace, verdict: 'low' | 'none'): str
 }
 
 function limit(
-  { totalBytes }: DiskSpace,
+  { totalBytes, reservedBytes }: DiskSpace,
   { share, least, most }: { readonly share: number; readonly least: number; readonly most: number },
 ): number {
-  return Math.min(most, Math.max(least, Math.round(totalBytes * share)));
+  const scale = reservedBytes === undefined ? 1 : NODE_DISK_SCALE;
+  return Math.min(most, Math.max(least, Math.round(totalBytes * share * scale)));
 }
 
 function lead(

@@ -98,6 +98,40 @@ suite('the lag of a replica', () => {
     assert.equal(isFreshEnough(replica), false);
   });
 
+  test('stays an hour through a change of primary', async (t) => {
+    const { context, server, reaches } = await aMember(t, {
+      name: 'C',
+      log: [found('A', 'B', 'C'), revoke(1), elect(1, 'A'), open(1)],
+    });
+    await reaches('following');
+    const replicating = { source: {}, receiver: 'ON', applierRunning: true };
+    const seen = { ...(await server.sql.observe()), ...replicating, executed: gtids('1:1-100') };
+    const { state } = context.cluster;
+    let nowMs = 0;
+    const measure = (atMs, primary, serving, written) => {
+      const health = aHealth({
+        member: primary,
+        serving,
+        executed: String(gtids(`1:1-${written}`)),
+      });
+      const replica = {
+        ...context,
+        clock: { monotonicMs: () => nowMs },
+        config: { ...context.config, maxLagMs: 30_000 },
+        cluster: { state: { ...state, lineage: [{ ...state.lineage.at(-1), primary }] } },
+        health: { of: () => ({ health, heardAtMs: nowMs }) },
+      };
+      nowMs = atMs;
+      context.observed.observation = { ...seen, lagMs: atMs };
+      updateLag(replica);
+      return [lagOf(replica), isFreshEnough(replica)];
+    };
+    for (const atMs of [0, 1]) measure(atMs, 'A', 1, 100);
+    assert.deepEqual(measure(3_600_000, 'A', 1, 200), [3_599_999, false]);
+    measure(3_600_500, 'B', null, 200);
+    assert.deepEqual(measure(3_601_000, 'B', 2, 200), [3_600_999, false]);
+  });
+
   test('that is delayed by an hour is measured within 4%, and so is its excess', async (t) => {
     const { context, server, reaches } = await aMember(t);
     await reaches('following');

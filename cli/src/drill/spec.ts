@@ -6,11 +6,12 @@ import {
   drillFolder,
   LOCAL_STORE_CLAIM,
   type MysqlCluster,
+  NOT_EVICTED,
   recordOf,
 } from '@radondb/api';
 import { credentialsSecretOf, storePathOf } from '@radondb/api/v1';
 import { scratchName } from '@radondb/kube/clusters';
-import { withoutBackup } from '../restore/copy-spec.ts';
+import { withoutBackup, withRunningPatch } from '../restore/copy-spec.ts';
 import { retarget } from '../restore/tables/isolation.ts';
 import { scratchSpec } from '../restore/tables/scratch.ts';
 
@@ -87,7 +88,7 @@ function isolated(
       !(isLocal && /^spec\.(pod\.|monitoring\.|mysql\.image)/.test(path)),
   );
   const notCopied: string[] = [];
-  const spec: Spec = pick(cluster.spec, 'spec', allowed, notCopied);
+  const spec: Spec = pick(withRunningPatch(cluster), 'spec', allowed, notCopied);
   if (spec.replicas === 0) delete spec.replicas;
   spec.storage = { ...spec.storage, reclaimPolicy: 'Delete' };
   if (isLocal) spec.backup ??= { store: { volume: { claimName: LOCAL_STORE_CLAIM } } };
@@ -97,6 +98,11 @@ function isolated(
     for (const bucket of [s3, azure, gcs]) if (bucket) bucket.prefix = path;
     if (volume) volume.path = path;
     spec.backup.automatic = false;
+    // Without these, the pods of the drill would get no Spot node.
+    const annotations = Object.entries(cluster.spec.backup?.job?.annotations ?? {});
+    const eviction = annotations.filter(([key]) => key in NOT_EVICTED);
+    if (eviction.length > 0)
+      spec.backup.job = { ...spec.backup.job, annotations: Object.fromEntries(eviction) };
   }
   if (spec.networkPolicy)
     spec.networkPolicy.clients = [{ podSelector: { matchLabels: { [DRILL_LABEL]: id } } }];

@@ -120,7 +120,7 @@ function writerPod(name: string, cluster: MysqlCluster, member: V1PodSpec): Obje
         ...storeLabels(spec.backup?.store),
       },
       // The history of its writes is only in memory.
-      annotations: NOT_EVICTED,
+      annotations: { ...NOT_EVICTED, ...spec.backup?.job?.annotations },
       ownerReferences: [{ apiVersion, kind, name: metadata.name, uid: metadata.uid ?? '' }],
     },
     spec: {

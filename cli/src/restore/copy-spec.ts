@@ -117,7 +117,7 @@ export function copyOf(origin: Origin, wanted: NewCluster): Copy {
   return { spec, warnings: warnings.filter((it) => it !== false) };
 }
 
-function withRunningPatch({ spec, status }: MysqlCluster): Spec {
+export function withRunningPatch({ spec, status }: MysqlCluster): Spec {
   const image = status?.maintenance?.image;
   return image === undefined ? spec : { ...spec, mysql: { ...spec.mysql, image } };
 }

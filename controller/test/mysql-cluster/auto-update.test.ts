@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { validateMysqlClusterUpdate } from '@radondb/api';
 import { PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { readSourceCluster } from '../../src/kinds/backup/source-cluster.ts';
+import { planUpdate } from '../../src/kinds/cluster/upgrade/patch.ts';
 import { ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
-import { converge } from './reconcile-once.ts';
+import { converge, reconcileOnce } from './reconcile-once.ts';
 import { OPERATOR, World } from './world.ts';
 
 /** The world starts on 2027-01-15 at 08:00. */
@@ -157,4 +158,42 @@ test('switching autoUpdate off returns to the image of the spec, with a warning'
   await pass(world, 8);
   assert.equal(imageOf(world), OLD);
   assert.equal(statusOf(world).maintenance.image, undefined);
+});
+
+test('a patch that cannot be pulled stops no backup, and is reverted outside the window', async () => {
+  const world = await afterUpgrade({ mysql: { image: OLD }, maintenance });
+  world.nowMs = OPENS_MS + 3_598_500;
+  await pass(world, 4);
+  const state = { waiting: { reason: 'ImagePullBackOff' } };
+  world.edit(PODS, 'demo-2', { status: { containerStatuses: [{ name: 'mysql', state }] } });
+  await reconcileOnce(world);
+  assert.equal(condition(statusOf(world), 'UpdateAvailable'), 'True NewerPatch');
+  assert.match(
+    messageOf(world),
+    /demo-2 does not start with .*: ImagePullBackOff.*autoUpdate to false/,
+  );
+  assert.equal(readSourceCluster(world.readCached, 'shop/demo').spec.mysql.image, OLD);
+  world.spec({ maintenance: { autoUpdate: false } });
+  await reconcileOnce(world);
+  world.tick('stateful-set');
+  await reconcileOnce(world);
+  assert.deepEqual([imageOf(world), restarts(world)], [OLD, [ROLLOUT[0], ROLLOUT[0]]]);
+});
+
+test('a window that passes during a pause changes nothing', async () => {
+  const world = await afterUpgrade({ mysql: { image: OLD }, maintenance });
+  world.spec({ paused: true });
+  world.nowMs = OPENS_MS;
+  await pass(world, 3, 3_600_000);
+  world.spec({ paused: false });
+  await pass(world, 3);
+  assert.deepEqual([imageOf(world), statusOf(world).maintenance.image], [OLD, undefined]);
+});
+
+test('the rollback of an upgrade to another series keeps the patch', async () => {
+  const seen = await (await afterUpgrade({ maintenance })).observe();
+  const status = { upgrade: { from: '8.4', to: '9.7', fromImage: 'mysql:8.4.13.1' } };
+  const spec = { maintenance, mysql: { version: '8.4', image: 'mysql:8.4.13' } };
+  const { image } = planUpdate({ ...seen, cluster: { ...seen.cluster, status } }, { spec });
+  assert.equal(image, 'mysql:8.4.13.1');
 });

@@ -28,7 +28,10 @@ export function updateLag(context: MemberContext): void {
   if (seen !== null) otherSite.measureLag(seen.executed);
   const isPrimary = servingEpoch(context) !== null || isLead(context);
   if (isPrimary || (latest === null && reports.length === 0 && replicates(context))) {
-    replicaState.recordLag(nowMs, []);
+    // Without a report, as during a failover, only the server knows how far behind it is.
+    const behindMs = isPrimary ? 0 : (seen?.lagMs ?? 0);
+    const knownMs = replicaState.upToDateAtMs ?? Number.NEGATIVE_INFINITY;
+    replicaState.recordLag(Math.max(nowMs - behindMs, knownMs), []);
     return;
   }
   const applied = reports.findLastIndex(

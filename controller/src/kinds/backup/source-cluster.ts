@@ -16,7 +16,7 @@ import {
 } from '@radondb/api';
 import { clusterBackupSchema, MYSQL_VERSIONS } from '@radondb/api/v1';
 import { type KubeObject, nameOfKey } from '@radondb/kube';
-import { CONFIG_MAPS, MYSQL_CLUSTERS, STATEFUL_SETS } from '@radondb/kube/resources';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import type { Verdict } from '../accounts/verdict.ts';
 import { isStoreOfOriginal } from '../cluster/copy/suspended.ts';
 import type { ReadObject } from '../cluster/observe.ts';
@@ -68,12 +68,14 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
 /** The members can run an earlier default than the operator's, or a newer patch than the spec's. */
 function keptImage(
   read: ReadObject,
-  { metadata }: KubeObject,
+  { metadata, status }: KubeObject,
   { mysql, maintenance }: Pick<CompleteMysqlClusterSpec, 'mysql' | 'maintenance'>,
 ): { readonly image?: string } {
   if (mysql.image !== undefined && maintenance?.autoUpdate !== true) return {};
   const set = read(STATEFUL_SETS, { ...metadata, name: statefulSetName(metadata.name) });
-  const image = imageIn(recordOf(set?.['spec'])['template']);
+  // The primary gets a new image last, so a patch that does not start stops no backup.
+  const primary = read(PODS, { ...metadata, name: String(recordOf(status)['primary']) });
+  const image = imageIn(primary ?? recordOf(set?.['spec'])['template']);
   return image === undefined ? {} : { image };
 }
 

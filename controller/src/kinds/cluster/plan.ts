@@ -139,7 +139,7 @@ export function planMysqlCluster(observed: Observation): Plan {
     verifyStatus(observation, members),
     ddl === null ? {} : { conditions: [ddlCondition(ddl)], idleRequeueMs: 2 * SOON_MS },
     work.automatic,
-    updateStatus(observation, update, work.automatic.fields?.maintenance),
+    updateStatus(observation, update, inForce ? work.automatic.fields?.maintenance : undefined),
     work.storage,
     upgradeStatus(observation, upgrade, inForce !== null),
     operations,

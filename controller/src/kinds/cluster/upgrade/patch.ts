@@ -7,7 +7,7 @@ import { maintenanceGate } from '../maintenance/gate.ts';
 import type { Observation } from '../observation.ts';
 import { storedReason, storedStatus } from '../status/part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
-import { podImage, templateImage } from './facts.ts';
+import { isMadeWith, podImage, templateImage, whyNoContainer } from './facts.ts';
 
 /** The repository, a version with at least three parts, and a variant such as `-oraclelinux9`. */
 const PATCH_IMAGE = /^([^@]+):(\d+(?:\.\d+){2,3})(-[\w.-]+)?(?:@.+)?$/;
@@ -30,7 +30,7 @@ export function planUpdate(
   const { maintenance, upgrade } = storedStatus(observation);
   const asked = spec.mysql.image ?? observation.operator.mysqlImages[spec.mysql.version];
   const running = runningImages(observation);
-  const adopted = newestOf(asked, [maintenance?.image, ...running]);
+  const adopted = newestOf(asked, [maintenance?.image, upgrade?.fromImage, ...running]);
   const wanted = upgrade ? adopted : newestOf(adopted, [newestImage(observation, cluster)]);
   // Outside the window the template stays as it is, because any recreated pod would use it.
   const isDue = running.length === 0 || maintenanceGate(observation, spec).isOpen;
@@ -41,7 +41,7 @@ export function planUpdate(
   return { cluster: updated, image, pending };
 }
 
-/** @param maintenance the status as the plan for the window has it */
+/** @param maintenance the planned status of the window. Absent while the spec is not in force. */
 export function updateStatus(
   observation: Observation,
   update: UpdatePlan,
@@ -56,10 +56,12 @@ export function updateStatus(
   if (version === undefined || older.length === 0) return { fields };
   const { mysql } = cluster.spec;
   const applied = versionOf(mysql.image ?? observation.operator.mysqlImages[mysql.version]);
+  const failure = update.image && failureOf(observation, update.image);
   const isPending =
-    update.pending.length > 0 || (applied !== undefined && !isNewerPatch(version, applied));
+    !failure &&
+    (update.pending.length > 0 || (applied !== undefined && !isNewerPatch(version, applied)));
   const reason = isPending ? R.updatePending : R.newerPatch;
-  const advice = isPending ? 'The update is pending.' : adviceFor(cluster, newest);
+  const advice = failure || (isPending ? 'The update is pending.' : adviceFor(cluster, newest));
   const message = `The cluster runs MySQL ${older.join(' and ')}, and can lack the security fixes of ${version}. ${advice}`;
   const isNews = !isPending && storedReason(observation, T.updateAvailable) !== reason;
   const event = {
@@ -72,6 +74,15 @@ export function updateStatus(
     conditions: [{ type: T.updateAvailable, status: 'True', reason, message }],
     events: isNews ? [{ ...event, note: message }] : [],
   };
+}
+
+/** Nobody watches an automatic update, so its failure names the way back. */
+function failureOf(observation: Observation, image: string): string | undefined {
+  const [member] = [...observation.reports.keys()].filter(
+    (it) => isMadeWith(observation, it, image) && whyNoContainer(observation, it) !== null,
+  );
+  if (member === undefined) return undefined;
+  return `${member} does not start with ${image}: ${whyNoContainer(observation, member)}. Make that image available, or set spec.maintenance.autoUpdate to false to return to spec.mysql.image.`;
 }
 
 function adviceFor({ spec: { mysql, maintenance } }: CompleteMysqlCluster, newest: string): string {
