@@ -225,7 +225,7 @@ test('files that start whole clusters run one at a time, after the others', asyn
     `test('${name}', async () => { console.log('begin ${name}'); await new Promise((r) => setTimeout(r, ${ms})); console.log('end ${name}'); });`;
   const root = await aRepository(t, {
     'test/integration/cluster/cli-a.test.ts': body('cli-a', 10),
-    'test/integration/cluster/local-b.test.ts': body('local-b', 10),
+    'test/integration/local/cluster/local-b.test.ts': body('local-b', 10),
     'test/integration/webhook.test.ts': body('webhook', 10),
   });
   const order: string[] = [];
@@ -234,7 +234,7 @@ test('files that start whole clusters run one at a time, after the others', asyn
     gate: { run: root, hasTime: () => true, record: async () => {} },
     files: [
       'test/integration/cluster/cli-a.test.ts',
-      'test/integration/cluster/local-b.test.ts',
+      'test/integration/local/cluster/local-b.test.ts',
       'test/integration/webhook.test.ts',
     ],
     print: (line) => void order.push(/(cli-a|local-b|webhook)/.exec(line)?.[0] ?? line),

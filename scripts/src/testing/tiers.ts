@@ -53,16 +53,14 @@ const TIER_FOLDERS: readonly TierName[] = ['smoke', 'integration', 'long'];
 export const CHAOS_MAIN = 'test/chaos/main.ts';
 
 /** The folder directly below `test/` or `PACKAGE/test/` names the tier; the rest are unit tests. */
-function placeOf(file: string): { readonly tier: TierName; readonly subfolder: string } {
+function tierOf(file: string): TierName {
   const parts = file.split('/');
-  const [folder, subfolder = ''] = parts.slice(parts.indexOf('test') + 1);
-  const tier = TIER_FOLDERS.find((name) => name === folder);
-  return tier === undefined ? { tier: 'unit', subfolder: '' } : { tier, subfolder };
+  return TIER_FOLDERS.find((name) => name === parts[parts.indexOf('test') + 1]) ?? 'unit';
 }
 
-/** A whole cluster needs every processor, so the files in a tier's `cluster/` run one at a time. */
+/** A whole cluster needs every processor, so the files in a `cluster/` of a tier run one at a time. */
 export function runsAlone(file: string): boolean {
-  return placeOf(file).subfolder === 'cluster';
+  return tierOf(file) !== 'unit' && file.includes('/cluster/');
 }
 
 /** The tier's files as paths from the repository's root. */
@@ -72,7 +70,7 @@ export async function listTestFiles(root: string, tier: TierName): Promise<strin
     return names.includes('main.ts') ? [CHAOS_MAIN] : [];
   }
   const files = await Promise.all(TEST_FOLDERS.map((folder) => findFiles(root, folder)));
-  return files.flat().filter((file) => placeOf(file).tier === tier);
+  return files.flat().filter((file) => tierOf(file) === tier);
 }
 
 /** The packages without a single unit test: no failure by itself, but reported. */
