@@ -42,7 +42,7 @@ describe('in Argo CD', () => {
 
 const STATUSES = [undefined, 'True', 'False', 'Unknown'] as const;
 
-/** 4 × 2 × 2 × 4 × 4 × 4 objects. `test/long/kstatus.test.ts` compares the scripts with kstatus. */
+/** 4 × 2 × 2 × 4 × 4 × 4 objects. `test/long/install/kstatus.test.ts` compares the scripts with kstatus. */
 async function inEveryState(customization: Customization): Promise<void> {
   const { kind } = customization;
   let count = 0;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertInsertsInOrder, replay } from './long/cluster/change-data-capture/history.ts';
+import { assertInsertsInOrder, replay } from './long/cdc/cluster/change-data-capture/history.ts';
 
 const row = (n: number | null) => (n === null ? null : { id: 1, n });
 const change = (from: number | null, to: number | null) => ({

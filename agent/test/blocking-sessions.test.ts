@@ -1,4 +1,4 @@
-/** When blockers are closed. test/long/mysqld-client-locks.test.ts finds them on a real server. */
+/** When blockers are closed. test/long/monitoring/mysqld-client-locks.test.ts finds them on a real server. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';

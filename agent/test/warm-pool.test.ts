@@ -1,4 +1,4 @@
-/** When a replica warms its buffer pool. test/long/mysqld-warming.test.ts has a real server. */
+/** When a replica warms its buffer pool. test/long/readers/mysqld-warming.test.ts has a real server. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -54,7 +54,7 @@ const sandbox = await openMysqldSandbox(found.installation);
 const minio = await startMinio();
 const network = new WideArea();
 try {
-  const manifest = join(import.meta.dirname, '../../test/long/cluster/scale/one-voter.yaml');
+  const manifest = join(import.meta.dirname, '../../test/support/one-voter.yaml');
   await demo.ok('up', '--detach', '--timeout', '180s', '-f', manifest);
   const runs = await openRuns(demo, sandbox);
   const path = join(demo.folder, 'store');

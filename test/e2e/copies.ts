@@ -1,7 +1,7 @@
 /**
  * The production sample is copied into another namespace under writes, and then replaced by such a
  * copy. With a revision as the argument, the original runs the agents of that release, and only the
- * first part runs. Run by long/cluster/copies-pods.test.ts.
+ * first part runs. Run by long/copies/cluster/copies-pods.test.ts.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The disaster of support/disaster.ts in real pods, with MinIO. Run by long/cluster/disaster.test.ts. */
+/** The disaster of support/disaster.ts in real pods, with MinIO. Run by long/restore/cluster/disaster.test.ts. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

@@ -1,4 +1,4 @@
-/** The steps of .ci/kind, with the test nodes in place of kind. Run by long/cluster/kind-steps.test.ts. */
+/** The steps of .ci/kind, with the test nodes in place of kind. Run by long/platforms/cluster/kind-steps.test.ts. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

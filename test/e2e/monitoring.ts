@@ -1,4 +1,4 @@
-/** The exporter sidecar, the dashboard and the load history on a real node. Run by long/cluster/monitoring-pods.test.ts. */
+/** The exporter sidecar, the dashboard and the load history on a real node. Run by long/monitoring/cluster/monitoring-pods.test.ts. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * The production sample loses its bucket and its namespace under writes, and a manifest brings it
  * back from the second store. `--megabytes` sets the size of the data, by default 2000.
- * Run by long/cluster/second-store-pods.test.ts.
+ * Run by long/backup/cluster/second-store-pods.test.ts.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** One member with S3 backups runs sysbench under a real memory limit. Run by long/cluster/small-member.test.ts. */
+/** One member with S3 backups runs sysbench under a real memory limit. Run by long/limits/cluster/small-member.test.ts. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Volume snapshots in real pods: backup, seeding and restore. Run by long/cluster/snapshots-pods.test.ts. */
+/** Volume snapshots in real pods: backup, seeding and restore. Run by long/backup/cluster/snapshots-pods.test.ts. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { MysqlConnection } from '@radondb/mysql/checker';

@@ -1,7 +1,7 @@
 /**
  * A large table of the production sample is overwritten by its restore, under writes. The command
  * and the Job's process are killed during the copy, and the primary during the swap.
- * `--megabytes` sets the size of the table, by default 1000. Run by long/cluster/restore-table-pods.test.ts.
+ * `--megabytes` sets the size of the table, by default 1000. Run by long/restore/cluster/restore-table-pods.test.ts.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

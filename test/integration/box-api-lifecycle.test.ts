@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { type ApiServer, startApiServer } from '../../box/src/api-server/index.ts';
-import { startTestWebhook } from '../long/api-conformance/webhook.ts';
+import { startTestWebhook } from '../long/local/api-conformance/webhook.ts';
 import { waiting } from '../support/wait.ts';
 
 /** What the box does beyond kube-apiserver: the parts of kube-controller-manager our objects need, and staying. */

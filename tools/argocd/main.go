@@ -1,5 +1,5 @@
 // Evaluates health checks, actions and diffs with Argo CD's own libraries, for
-// test/long/gitops-argocd.test.ts. Like Argo CD, it reads argocd-cm from the namespace argocd.
+// test/long/install/gitops-argocd.test.ts. Like Argo CD, it reads argocd-cm from the namespace argocd.
 //
 // Usage: argocd KUBECONFIG. It reads one JSON request per line and writes one JSON answer per line.
 package main

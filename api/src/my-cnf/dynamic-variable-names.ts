@@ -1,7 +1,7 @@
 /**
  * The settings that are applied with SET GLOBAL: every variable that MySQL 8.4 or 9.7 can change
  * online, except those of `forbidden-variables.ts` and `restart-variables.ts`.
- * `test/long/online-settings.test.ts` compares the lists with the real servers.
+ * `test/long/settings/online-settings.test.ts` compares the lists with the real servers.
  *
  * Never edit a released list. The revisions of running pods are digests of the settings outside it,
  * so a change would restart them. A further list needs further revisions.

@@ -1,4 +1,4 @@
-/** test/long/archive-age.test.ts measures the same with a million segments. */
+/** test/long/backup/archive-age.test.ts measures the same with a million segments. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { restorePointOf } from '@radondb/api';

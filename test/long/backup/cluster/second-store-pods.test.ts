@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { withoutMinio } from '../../../support/minio.ts';
+import { skip } from '../../../support/pods-run.ts';
+
+test('the production sample comes back from its second store', {
+  skip: skip || withoutMinio,
+}, async (t) => {
+  const args = [
+    '--conditions=@radondb/source',
+    join(import.meta.dirname, '../../../e2e/second-store.ts'),
+    '--megabytes=50',
+  ];
+  const ran = promisify(execFile)(process.execPath, args);
+  t.diagnostic((await ran.catch(({ stdout, stderr }) => assert.fail(stdout + stderr))).stdout);
+});

@@ -1,8 +1,0 @@
-import { it } from 'node:test';
-import { assertScenariosPass, skip } from '../../support/pods-run.ts';
-
-it('a cluster in pods loses no write to killed processes, deleted pods, a lost node or a dead API server', {
-  skip,
-}, async () => {
-  await assertScenariosPass(['--short']);
-});

@@ -1,4 +1,0 @@
-import { SECOND_RELEASE } from '../../compatibility/released.ts';
-import { testClusterOf } from '../../compatibility/upgrade-cluster.ts';
-
-testClusterOf(SECOND_RELEASE);

@@ -1,0 +1,80 @@
+/** An active site that has lost its volumes looks like a new one, unless it asks its standby. */
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { after, before, describe, it } from 'node:test';
+import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
+import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
+import type { Site } from '../../../support/site.ts';
+import {
+  command,
+  firstMember,
+  named,
+  objectOf,
+  query,
+  reports,
+  setSites,
+  withKube,
+} from '../../../support/site-user.ts';
+import { TwoSites } from '../../../support/two-sites.ts';
+import { waiting } from '../../../support/wait.ts';
+
+const found = await findRealMysqld();
+const eventually = waiting({ everyMs: 200, retry: true });
+
+describe('spec.sites.waitForPeer', { skip: 'reason' in found && found.reason }, () => {
+  let sites: TwoSites;
+  let east: Site;
+  let west: Site;
+  before(async () => {
+    sites = new TwoSites(false);
+    [east, west] = [sites.active, sites.standby];
+    await sites.start({ east: 1, west: 1 });
+    await query(east, 'CREATE TABLE app.t (n INT PRIMARY KEY)');
+    await query(east, 'INSERT INTO app.t VALUES (1)');
+    await sites.converged();
+  });
+  after(async () => await sites?.close());
+
+  async function recreateEastWithoutLink(): Promise<void> {
+    sites.cutLink();
+    const { dataDir } = await firstMember(east);
+    const { apiVersion, kind, spec } = await objectOf(east);
+    spec.sites.waitForPeer = true;
+    await withKube(east, async ({ client, call }) => {
+      await client.delete(MYSQL_CLUSTERS, named('east'), call);
+      await client.delete(PERSISTENT_VOLUME_CLAIMS, named('data-east-0'), call);
+      await eventually('the volume is deleted', () => !existsSync(dataDir));
+      await client.create(
+        MYSQL_CLUSTERS,
+        { apiVersion, kind, metadata: named('east'), spec },
+        call,
+      );
+    });
+    await eventually('it has a status', () => east.status());
+    assert.match(await reports(east, 'WaitingForOtherSite'), /spec\.sites\.waitForPeer/);
+    await east.aimRelay();
+    const write = () => query(east, 'CREATE TABLE app.empty (n INT PRIMARY KEY)');
+    await assert.rejects(
+      eventually('a write succeeds', write, 20_000),
+      /ECONNREFUSED|Access denied|offline/,
+    );
+    await reports(east, 'WaitingForOtherSite');
+  }
+
+  it('keeps an empty site closed until it is removed', async () => {
+    await recreateEastWithoutLink();
+    await setSites(east, { waitForPeer: null });
+    await east.whole();
+    await query(east, 'CREATE TABLE app.empty (n INT PRIMARY KEY)');
+  });
+
+  it('makes the empty site a standby when the site with the data answers', async () => {
+    await recreateEastWithoutLink();
+    sites.mendLink();
+    await reports(west, 'NoActiveSite');
+    assert.equal((await east.until('it has a role', (it) => it.sites)).sites.role, 'Standby');
+    await command(west, 'site', 'promote', 'west', '--accept-data-loss', '--timeout', '60s');
+    await sites.converged();
+    assert.deepEqual(await query(east, 'SELECT n FROM app.t', 'agent'), [{ n: 1 }]);
+  });
+});

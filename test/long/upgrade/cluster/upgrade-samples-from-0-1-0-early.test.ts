@@ -1,0 +1,4 @@
+import { FIRST_RELEASE } from '../../../compatibility/released.ts';
+import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
+
+await testSamplesOf(FIRST_RELEASE);

@@ -1,0 +1,4 @@
+import { SECOND_RELEASE } from '../../../compatibility/released.ts';
+import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
+
+await testSamplesOf(SECOND_RELEASE);

@@ -1,0 +1,4 @@
+import { THIRD_RELEASE } from '../../../compatibility/released.ts';
+import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
+
+await testSamplesOf(THIRD_RELEASE);

@@ -1,0 +1,4 @@
+import { FOURTH_RELEASE } from '../../../compatibility/released.ts';
+import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
+
+await testSamplesOf(FOURTH_RELEASE);
