@@ -40,7 +40,7 @@ await runOnNodes({ nodes: 1, diskSize: '4G', withinMs: 900_000 }, async (shop) =
     say(message);
   }
   await sleep(KUBELET_MS);
-  assert.match([...writer.errors].join(), /super-read-only/);
+  assert.match([...writer.errors].join(), /read-only option/);
   assert.deepEqual([await hasPressure(), await shop.pods()], [false, [pod]]);
   writer.assertStored(await shop.sql(login, 'SELECT n FROM steady'));
   const metrics = await scrape(`http://${pod.ip}:9104/metrics`);
