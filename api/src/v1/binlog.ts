@@ -34,7 +34,7 @@ export const binlogSchema = Type.Object(
         pattern: DURATION_PATTERN,
         maxLength: 32,
         description:
-          'Older binary log files are purged. Default: binlog_expire_logs_seconds if spec.mysql.config sets it, otherwise 168h, or 720h for clusters created before this field existed.',
+          'Older binary log files are purged. Default: binlog_expire_logs_seconds if spec.mysql.config sets it, otherwise 168h in new clusters.',
         'x-radondb-message': 'must be a duration in hours or minutes, like 168h or 30m',
         ...rules({
           rule: `!self.matches('${DURATION_PATTERN}') || duration(self) >= duration('1m')`,
@@ -48,7 +48,7 @@ export const binlogSchema = Type.Object(
         minimum: 1,
         maximum: 100,
         description:
-          'The oldest files are purged while the binary logs exceed this share of spec.storage.size. Default: 25, or 100 for clusters created before this field existed.',
+          'The oldest files are purged while the binary logs exceed this share of spec.storage.size. Default in new clusters: 25.',
         'x-radondb-message': 'must be 1 to 100',
       }),
     ),

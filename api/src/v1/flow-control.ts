@@ -8,7 +8,7 @@ export const flowControlSchema = Type.Object(
     enabled: Type.Optional(
       Type.Boolean({
         description:
-          'Whether the primary delays commits while no replica keeps up. Default: true, except for clusters created before this field existed.',
+          'Whether the primary delays commits while no replica keeps up. Default in new clusters: true.',
       }),
     ),
     maxCatchUp: Type.Optional(

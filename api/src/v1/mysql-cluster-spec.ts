@@ -75,7 +75,7 @@ const failoverSchema = Type.Object(
     immediateOnCrash: Type.Optional(
       Type.Boolean({
         description:
-          "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default: true, except for clusters created before this field existed.",
+          "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default in new clusters: true.",
       }),
     ),
     onSlowDisk: Type.Optional(
@@ -108,7 +108,7 @@ const readFallbackSchema = Type.Enum(['primary', 'replica', 'none'], {
     'Who serves reads when all replicas exceed maxLag. primary: the primary. replica: the most current replica, whatever its lag. ' +
     'none: NAME-replicas has no endpoint, and the proxies use the primary. ' +
     'Unless it is none, a replica that was within maxLag also serves until an election ends, and read sessions of the proxies return from the primary. ' +
-    'Default: primary, or none for clusters created before this field existed.',
+    'Default in new clusters: primary.',
 });
 
 const quorumLossPolicySchema = Type.Enum(['block', 'degrade'], {
@@ -140,7 +140,7 @@ const haSchema = Type.Object(
         type: 'string',
         description:
           'Which replicas close the sessions whose locks block replication, once the lag reaches half of maxLag. ' +
-          'voters exempts the readers, for long reports. Default: all, or none for clusters created before this field existed.',
+          'voters exempts the readers, for long reports. Default in new clusters: all.',
       }),
     ),
     failover: Type.Optional(failoverSchema),
@@ -165,7 +165,7 @@ const haSchema = Type.Object(
     warmReplicas: Type.Optional(
       Type.Boolean({
         description:
-          'Whether promotable replicas keep the tables that the primary has cached in their buffer pools. Default: true, except for clusters created before this field existed.',
+          'Whether promotable replicas keep the tables that the primary has cached in their buffer pools. Default in new clusters: true.',
       }),
     ),
     durability: Type.Optional(

@@ -80,7 +80,7 @@ export const podSettingsSchema = Type.Object({
   tcpKeepalive: Type.Optional(
     Type.Boolean({
       description:
-        'Sets two safe sysctls, so that an unreachable client loses its locks after a minute instead of two hours. Defaults to true in clusters created with 0.3.0 or later.',
+        'Sets two safe sysctls, so that an unreachable client loses its locks after a minute instead of two hours. Default in new clusters: true.',
     }),
   ),
   serviceAccountAnnotations: Type.Optional(

@@ -105,7 +105,7 @@ export const sitesSchema = Type.Object(
     staleReads: Type.Optional(
       Type.Boolean({
         description:
-          'Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default: false, except for clusters created before this field existed.',
+          'Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default in new clusters: false.',
       }),
     ),
     waitForPeer: Type.Optional(

@@ -80,7 +80,7 @@ export const storageSchema = Type.Object(
         minimum: 0,
         maximum: 50,
         description:
-          "For volumes on the node's own disk: the share of that disk that members leave free, so that the kubelet does not evict them. Default: 15, or 0 for clusters created before 0.5.0.",
+          "For volumes on the node's own disk: the share of that disk that members leave free, so that the kubelet does not evict them. Default in new clusters: 15.",
       }),
     ),
     labels: Type.Optional(textMap('labels', 'Additional labels for the claims.', noReservedKeys)),
