@@ -6,7 +6,7 @@ import { basicLogin, logIn } from './protocol/server-login.ts';
 import { quit, withDeadline } from './protocol/wire.ts';
 
 /** The timeout for the TLS handshake and login. */
-const INTRODUCE_MS = 2_000;
+const LOGIN_MS = 2_000;
 
 export interface KnownAccounts {
   /**
@@ -23,14 +23,14 @@ const ER_ACCESS_DENIED = 1045;
 const AGAIN_MS = 10_000;
 
 /**
- * An introduction is a login that fills a server's caching_sha2_password cache. The first login
+ * Primes the caching_sha2_password cache of a server by logging in once. The first login
  * after a restart needs the password itself, which is sent only over verified TLS. Unencrypted
  * sessions can then log in by challenge and response.
  */
-export class Introductions {
+export class LoginPrimer {
   readonly #accounts: KnownAccounts;
-  /** The accounts whose introduction has started in this epoch, by server. */
-  readonly #introduced = new Map<string, Set<string>>();
+  /** The accounts whose priming has started in this epoch, by server. */
+  readonly #primed = new Map<string, Set<string>>();
   #epoch = 0;
   readonly #pendingLogins = new Map<string, Promise<void>>();
 
@@ -38,35 +38,35 @@ export class Introductions {
     this.#accounts = accounts;
   }
 
-  /** Introduces the account in advance to each possible next primary, once per epoch. */
-  ahead(user: string, backends: readonly Backend[]): void {
+  /** Primes each server that can become the primary, once per epoch. */
+  primeAhead(user: string, backends: readonly Backend[]): void {
     for (const backend of backends) {
-      if (backend.epoch !== this.#epoch) this.#introduced.clear();
+      if (backend.epoch !== this.#epoch) this.#primed.clear();
       this.#epoch = backend.epoch;
       const key = backendKey(backend);
-      const met = this.#introduced.get(key) ?? new Set();
-      this.#introduced.set(key, met);
-      if (met.has(user)) continue;
-      met.add(user);
-      this.#introduce(user, backend).catch((error: unknown) => {
+      const users = this.#primed.get(key) ?? new Set();
+      this.#primed.set(key, users);
+      if (users.has(user)) continue;
+      users.add(user);
+      this.#primeIfKnown(user, backend).catch((error: unknown) => {
         const isFinal = error instanceof Refusal && error.errno === ER_ACCESS_DENIED;
-        if (!isFinal) setTimeout(() => met.delete(user), AGAIN_MS).unref();
+        if (!isFinal) setTimeout(() => users.delete(user), AGAIN_MS).unref();
       });
     }
   }
 
   /** Forgets all other servers, because they may restart with an empty cache. */
   forgetOthers(keys: ReadonlySet<string>): void {
-    for (const key of this.#introduced.keys()) if (!keys.has(key)) this.#introduced.delete(key);
+    for (const key of this.#primed.keys()) if (!keys.has(key)) this.#primed.delete(key);
   }
 
-  async #introduce(user: string, backend: Backend): Promise<void> {
+  async #primeIfKnown(user: string, backend: Backend): Promise<void> {
     const password = await this.#accounts.passwordOf(user);
-    if (password !== null) await this.make(backend, { user, password });
+    if (password !== null) await this.prime(backend, { user, password });
   }
 
   /** Concurrent calls for an account share one login. @throws the server's or the TLS error */
-  async make(
+  async prime(
     backend: Backend,
     login: { readonly user: string; readonly password: string },
   ): Promise<void> {
@@ -84,7 +84,7 @@ export class Introductions {
   ): Promise<void> {
     const tls = { ca: await this.#accounts.authority() };
     const plain = connect({ host, port, noDelay: true });
-    await withDeadline(plain, INTRODUCE_MS, async () => {
+    await withDeadline(plain, LOGIN_MS, async () => {
       quit((await logIn(plain, basicLogin(login.user), login.password, tls)).socket);
     });
   }

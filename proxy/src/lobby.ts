@@ -7,7 +7,7 @@ import { type Backend, isStandbyWrite, type ProxyKind, whyNoServer } from './bac
 import { ClientLogin } from './client-login.ts';
 import { DialGate } from './dial-gate.ts';
 import { HeldCommand } from './held-command.ts';
-import type { Introductions } from './known-accounts.ts';
+import type { LoginPrimer } from './known-accounts.ts';
 import { Move } from './move.ts';
 import { MoveQueue } from './move-queue.ts';
 import { PROXY_DEFAULTS, type ProxyOptions } from './options.ts';
@@ -27,7 +27,7 @@ import type { Termination } from './termination.ts';
 import { type Connected, Transfer, type TransferOptions } from './transfer.ts';
 
 export interface LobbyHost {
-  readonly introductions: Introductions | null;
+  readonly primer: LoginPrimer | null;
   choose(client: Socket, tried: ReadonlySet<string>, kind: ProxyKind): Backend | null;
   wanted(backend: Backend): boolean;
   /** @param session null if only bytes are to be copied */
@@ -161,7 +161,7 @@ export class Lobby {
     const bytes = sqlBytes(state.userVariables);
     this.#moving.set(client, { session, held, bytes });
     this.#variableBytes += bytes;
-    const move = new Move(session, state, this.#options, this.#host.introductions);
+    const move = new Move(session, state, this.#options, this.#host.primer);
     const gaveUp = (failure: Error | null): void => {
       this.#forget(client);
       held.release();

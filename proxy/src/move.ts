@@ -1,6 +1,6 @@
 /** Chooses the next server of a session that has left its own, and continues the session there. */
 import { type Backend, backendKey, type ProxyKind } from './backend.ts';
-import type { Introductions, KnownAccounts } from './known-accounts.ts';
+import type { LoginPrimer, KnownAccounts } from './known-accounts.ts';
 import { LoginTrials } from './move-logins.ts';
 import type { ProxyOptions } from './options.ts';
 import { UnmovableError } from './protocol/obstacle.ts';
@@ -18,7 +18,7 @@ export class Move {
   readonly #session: Session;
   readonly #state: SessionState;
   readonly #options: ProxyOptions;
-  readonly #introductions: Introductions | null;
+  readonly #primer: LoginPrimer | null;
   /** The replicas that were full, older or behind. */
   readonly #unsuitable = new Set<string>();
 
@@ -26,12 +26,12 @@ export class Move {
     session: Session,
     state: SessionState,
     options: ProxyOptions,
-    introductions: Introductions | null,
+    primer: LoginPrimer | null,
   ) {
     this.#session = session;
     this.#state = state;
     this.#options = options;
-    this.#introductions = introductions;
+    this.#primer = primer;
   }
 
   /** A session of the read port tries each replica, and then the primary. */
@@ -88,7 +88,7 @@ export class Move {
       );
     } catch (error) {
       if (error instanceof PasswordWantedError)
-        await this.#introductions?.make(to.backend, { user, password: String(password) });
+        await this.#primer?.prime(to.backend, { user, password: String(password) });
       throw error;
     } finally {
       password.fill(0);

@@ -21,7 +21,7 @@ import { redirectKill } from './cancel.ts';
 import { Disconnections } from './disconnections.ts';
 import { EarlyDepartures } from './early-departures.ts';
 import { Inspections } from './inspections.ts';
-import { Introductions } from './known-accounts.ts';
+import { LoginPrimer } from './known-accounts.ts';
 import { Link, type LinkOptions } from './link.ts';
 import { Lobby } from './lobby.ts';
 import { MoveQueue } from './move-queue.ts';
@@ -39,7 +39,7 @@ import { clientOf, watchUnreachableClients } from './unreachable-clients.ts';
 export * from './options.ts';
 
 /** Delays the logins that cache passwords on replicas, so that they do not slow a failover. */
-const INTRODUCE_AFTER_MS = 1_000;
+const PRIME_AFTER_MS = 1_000;
 /** Milliseconds for a client to read its error and go. */
 const REFUSAL_LINGER_MS = 1_000;
 /** Milliseconds for a transaction to end before its connection is closed. */
@@ -77,14 +77,14 @@ class RoutedProxy implements TcpProxy {
   readonly #captures = new MoveQueue(() =>
     this.#departures.isActive && !this.#isHandingOver ? EARLY_CAPTURES : Number.POSITIVE_INFINITY,
   );
-  readonly #introductions: Introductions | null;
+  readonly #primer: LoginPrimer | null;
   readonly #disconnections: NonNullable<ProxyOptions['disconnections']>;
   readonly #links = new Map<Link, Backend>();
   readonly #load = new Map<string, number>();
   readonly #unmoved = Object.fromEntries(Object.keys(OBSTACLES).map((reason) => [reason, 0]));
   readonly #refusedClients = new Set<Socket>();
   #subscriptions: readonly ((() => void) | undefined)[] = [];
-  #introducing: NodeJS.Timeout | null = null;
+  #priming: NodeJS.Timeout | null = null;
   #accepted = 0;
   #refused = 0;
   #cutOff = 0;
@@ -108,9 +108,9 @@ class RoutedProxy implements TcpProxy {
     this.#departures = new EarlyDepartures(this.#links, options);
     this.#returns = new ReadReturn(options.returnMs ?? PROXY_DEFAULTS.returnMs);
     this.#disconnections = options.disconnections ?? new Disconnections(options.log);
-    this.#introductions = accounts === undefined ? null : new Introductions(accounts);
+    this.#primer = accounts === undefined ? null : new LoginPrimer(accounts);
     this.#lobby = new Lobby(options, {
-      introductions: this.#introductions,
+      primer: this.#primer,
       choose: (client, tried, kind) => this.#choose(client, tried, kind),
       wanted: (backend) => this.#isWanted(backend),
       join: (client, to, session, isMoved = false) => this.#join(client, to, session, isMoved),
@@ -171,7 +171,7 @@ class RoutedProxy implements TcpProxy {
 
   close(): Promise<void> {
     for (const end of this.#subscriptions) end?.();
-    if (this.#introducing !== null) clearTimeout(this.#introducing);
+    if (this.#priming !== null) clearTimeout(this.#priming);
     const closed = new Promise<void>((resolve) => {
       // An error here means that it was not listening.
       this.#server.close(() => resolve());
@@ -266,7 +266,7 @@ class RoutedProxy implements TcpProxy {
         ? new Link(options)
         : this.#createSessionLink(options, backend, session, isMoved);
     this.#links.set(link, backend);
-    this.#introduceSoon();
+    this.#primeSoon();
     this.#steer(link, backend, this.#options.routes.current(), false);
     if (this.#links.has(link)) this.#evictIfExposed(link, backend);
   }
@@ -319,7 +319,7 @@ class RoutedProxy implements TcpProxy {
       onLeft: (state) => {
         if (state === null) return this.#dismiss(client, ENDS);
         if (state instanceof UnmovableError) return this.#cannotMove(client, state);
-        this.#introduce([session]);
+        this.#prime([session]);
         this.#lobby.move(client, session, state);
       },
     });
@@ -338,22 +338,21 @@ class RoutedProxy implements TcpProxy {
   }
 
   /** Any replica may become the primary, so each caches the passwords before a switchover. */
-  #introduceSoon(): void {
-    if (this.#introductions === null) return;
-    this.#introducing ??= setTimeout(() => {
-      this.#introducing = null;
+  #primeSoon(): void {
+    if (this.#primer === null) return;
+    this.#priming ??= setTimeout(() => {
+      this.#priming = null;
       const links = [...this.#links.keys()];
-      this.#introduce(links.flatMap((link) => (link instanceof SessionLink ? link.session : [])));
-    }, INTRODUCE_AFTER_MS).unref();
+      this.#prime(links.flatMap((link) => (link instanceof SessionLink ? link.session : [])));
+    }, PRIME_AFTER_MS).unref();
   }
 
-  /** An encrypted session needs no introduction, because it can send the password itself. */
-  #introduce(sessions: readonly Session[]): void {
+  /** An encrypted session needs no primed cache, because it can send the password itself. */
+  #prime(sessions: readonly Session[]): void {
     const { replicas, epoch } = this.#options.routes.current();
     const backends = replicas.map((target): Backend => ({ role: 'replica', ...target, epoch }));
     const users = sessions.map((it) => (it.encrypted ? null : it.conversation.handshake.user));
-    for (const user of new Set(users))
-      if (user !== null) this.#introductions?.ahead(user, backends);
+    for (const user of new Set(users)) if (user !== null) this.#primer?.primeAhead(user, backends);
   }
 
   /**
@@ -368,8 +367,8 @@ class RoutedProxy implements TcpProxy {
     else this.#departures.stop();
     this.#captures.advance();
     this.#lobby.routeChanged();
-    this.#introductions?.forgetOthers(new Set(route.replicas.map(backendKey)));
-    this.#introduceSoon();
+    this.#primer?.forgetOthers(new Set(route.replicas.map(backendKey)));
+    this.#primeSoon();
   }
 
   #steer(link: Link, backend: Backend, route: Route, isPlanned: boolean): void {

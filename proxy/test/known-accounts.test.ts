@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Backend, backendKey } from '../src/backend.ts';
-import { Introductions } from '../src/known-accounts.ts';
+import { LoginPrimer } from '../src/known-accounts.ts';
 
 const at = (member: string, epoch: number): Backend => ({
   role: 'replica',
@@ -11,9 +11,9 @@ const at = (member: string, epoch: number): Backend => ({
   epoch,
 });
 
-test('an account is introduced once an epoch, and again to a server that was away', () => {
+test('a server is primed once in an epoch, and again after it was away', () => {
   const asked: string[] = [];
-  const introductions = new Introductions({
+  const primer = new LoginPrimer({
     passwordOf: async (user) => {
       asked.push(user);
       return await Promise.resolve(null);
@@ -21,12 +21,12 @@ test('an account is introduced once an epoch, and again to a server that was awa
     authority: async () => await Promise.resolve(''),
   });
   const [b, c] = [at('B', 1), at('C', 1)];
-  introductions.ahead('app', [b, c]);
-  introductions.ahead('app', [b, c]);
+  primer.primeAhead('app', [b, c]);
+  primer.primeAhead('app', [b, c]);
   assert.equal(asked.length, 2);
-  introductions.forgetOthers(new Set([backendKey(b)]));
-  introductions.ahead('app', [b, c]);
+  primer.forgetOthers(new Set([backendKey(b)]));
+  primer.primeAhead('app', [b, c]);
   assert.equal(asked.length, 3);
-  introductions.ahead('app', [at('B', 2), at('C', 2)]);
+  primer.primeAhead('app', [at('B', 2), at('C', 2)]);
   assert.equal(asked.length, 5);
 });

@@ -28,33 +28,33 @@ function findings(operations: readonly Operation[], end: number): Partial<Regist
   return Object.fromEntries(wrong);
 }
 
-describe('a register', () => {
+describe('the check of a register', () => {
   const first = swap([10, 20], [INITIAL_VALUE, 1]);
 
-  it('may have a value of unknown outcome or not, and others may come from it', () => {
+  it('accepts a write of unknown outcome as applied or not, and later writes that build on it', () => {
     const unknown = swap([30, null], [1, 2], 'unknown');
     assert.deepEqual(findings([first, unknown], 1), {});
     assert.deepEqual(findings([first, unknown], 2), {});
     assert.deepEqual(findings([first, unknown, swap([90, 99], [2, 3])], 3), {});
   });
 
-  it('forks when a value was replaced twice, and one of them is lost', () => {
+  it('reports a fork and a lost write when two writes replace the same value', () => {
     const others = [swap([30, 40], [1, 2]), swap([50, 60], [1, 3])];
     assert.deepEqual(findings([first, ...others], 3), { lost: [2], forks: [1] });
   });
 
-  it('has lost what came before an unknown operation that skipped it', () => {
+  it('reports a lost write when a write of unknown outcome has bypassed it', () => {
     const others = [swap([30, 40], [1, 2]), swap([50, null], [1, 3], 'unknown')];
     assert.deepEqual(findings([first, ...others], 3), { lost: [2] });
   });
 
-  it('has no values that come from nowhere or from a failure', () => {
+  it('reports a value that nobody wrote, or whose write failed, as a phantom', () => {
     assert.deepEqual(findings([first, swap([30, 40], [7, 8])], 8), { lost: [1], phantoms: [7] });
     const failed = swap([30, 40], [1, 2], 'fail');
     assert.deepEqual(findings([first, failed, swap([50, 60], [2, 3])], 3), { phantoms: [2] });
   });
 
-  it('ends even when its values go round in a circle', () => {
+  it('reports a cycle of values, and terminates', () => {
     const circle = [swap([10, 20], [2, 1]), swap([30, 40], [1, 2])];
     assert.deepEqual(findings(circle, 2), { reordered: [1] });
   });

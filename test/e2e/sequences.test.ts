@@ -3,11 +3,13 @@ import { test } from 'node:test';
 import { sequencesOf } from './sequences.ts';
 
 test('scenarios stay together within a group, and until the cluster has three members again', () => {
-  const sizes = [undefined, 5, undefined, 3, undefined, undefined, undefined];
-  const all = sizes.map((members, index) => ({ members, index }));
-  const sequences = sequencesOf(all, [all.slice(4, 6)]);
-  assert.deepEqual(
-    sequences.map((it) => it.map(({ index }) => index)),
-    [[0], [1, 2, 3], [4, 5], [6]],
-  );
+  const scaled = [
+    { name: 'scale out', members: 5 },
+    { name: 'lose two nodes' },
+    { name: 'scale in', members: 3 },
+  ];
+  const group = [{ name: 'pair the sites' }, { name: 'switch the sites' }];
+  const [first, last] = [{ name: 'kill mysqld' }, { name: 'drain a node' }];
+  const sequences = sequencesOf([first, ...scaled, ...group, last], [group]);
+  assert.deepEqual(sequences, [[first], scaled, group, [last]]);
 });

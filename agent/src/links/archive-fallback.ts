@@ -42,10 +42,14 @@ export class ArchiveFallback {
   readonly #parts: FallbackParts;
   /** Holds the other cluster's folder in the store, which is needed when the link is down. */
   readonly #file: string;
+  /** The content of that file: empty if the other site has no archive, and null if unknown. */
   #written: string | null = null;
-  #turn: Promise<unknown> = Promise.resolve();
-  #isApplying = false;
+  #tidying: Promise<unknown> = Promise.resolve();
+  /** An attempt reads the store, and replays only if that has transactions which the server lacks. */
+  #phase: 'idle' | 'reading' | 'replaying' = 'idle';
+  /** When an attempt last ended after it had applied transactions. */
   #appliedAtMs = Number.NEGATIVE_INFINITY;
+  /** When an attempt last gave up on the store, unless that has answered since. */
   #silentAtMs = Number.NEGATIVE_INFINITY;
   #failure: { readonly error: string; readonly atMs: number } | null = null;
   /** What the archive had, and the server lacked, when an attempt began. */
@@ -91,7 +95,7 @@ export class ArchiveFallback {
 
   report(): Pick<LinkReport, 'archive'> {
     const sinceMs = this.#parts.clock.monotonicMs() - REPORT_MS;
-    const applied = this.#appliedAtMs > sinceMs;
+    const applied = this.#phase === 'replaying' || this.#appliedAtMs > sinceMs;
     const failure = this.#failure;
     if (failure !== null && failure.atMs > sinceMs)
       return { archive: { applied, error: failure.error } };
@@ -100,27 +104,27 @@ export class ArchiveFallback {
 
   /** A failure of the store or of the replay is reported, not thrown. */
   async apply(writer: SiteWriter, signal: AbortSignal, applier: Applier): Promise<boolean> {
-    this.#isApplying = true;
+    this.#phase = 'reading';
     try {
-      await this.#turn;
+      await this.#tidying;
       return await this.#apply(writer, signal, applier);
     } finally {
-      this.#isApplying = false;
+      this.#phase = 'idle';
     }
   }
 
   /** Removes a channel that a crash has left, with which mysqld refuses to change its source. */
   async tidy(): Promise<void> {
-    if (this.#isApplying || this.#parts.config.backup === undefined) return;
+    if (this.#phase !== 'idle' || this.#parts.config.backup === undefined) return;
     const index = join(
       mysqldLayout(this.#parts.config.directory).data,
       `${RELAY_FILE_PREFIX}.index`,
     );
     // mysqld may be down, so a failure is left to the next call.
-    this.#turn = exists(index)
+    this.#tidying = exists(index)
       .then(async (isLeft) => (isLeft ? await this.#removeChannel() : undefined))
       .catch(() => {});
-    await this.#turn;
+    await this.#tidying;
   }
 
   async #apply(writer: SiteWriter, signal: AbortSignal, applier: Applier): Promise<boolean> {
@@ -137,7 +141,6 @@ export class ArchiveFallback {
       dataFolder: mysqldLayout(config.directory).data,
       keyFile: join(config.link.folder, ARCHIVE_KEY_FILE),
     };
-    const before = this.#appliedAtMs;
     const silence = new AbortController();
     const giveUpAfter = (ms: number, problem: string): NodeJS.Timeout =>
       setTimeout(() => {
@@ -158,20 +161,21 @@ export class ArchiveFallback {
         this.#silentAtMs = Number.NEGATIVE_INFINITY;
         if (typeof progress === 'object') this.#listed = { gtids: progress.archived, atMs };
         if (progress !== 'applying') return;
-        this.#appliedAtMs = Number.POSITIVE_INFINITY;
+        this.#phase = 'replaying';
         stopping = drainAndStop(applier, within).then(worker.send, (error) => end.abort(error));
       };
       const options = { signal: within, onMessage };
       const worker = startWorker<CatchUpResult, CatchUpProgress>('site-catch-up', input, options);
-      const { transactions, newerWriter, error } = await worker.done;
-      this.#appliedAtMs = transactions > 0 ? clock.monotonicMs() : before;
+      const { transactions, newerWriter, error } = await worker.done.finally(() => {
+        this.#phase = 'reading';
+      });
+      if (transactions > 0) this.#appliedAtMs = clock.monotonicMs();
       this.#newer = newerWriter && { writer: newerWriter, than: writer };
       this.#recordOutcome(error);
       if (transactions > 0)
         log.info({ transactions }, 'applied archived binlogs of the active site');
       return transactions > 0;
     } catch (error) {
-      this.#appliedAtMs = before;
       if (!signal.aborted) this.#recordOutcome(messageOf(error));
       if (!silence.signal.aborted) await this.#removeChannel();
       return false;

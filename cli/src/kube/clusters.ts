@@ -31,7 +31,7 @@ export async function listClusters(
   }
 }
 
-/** The CRD's schema has let it in. */
+/** The API server has validated the object against the CRD. */
 export function asCluster(object: KubeObject): MysqlCluster {
   return object as unknown as MysqlCluster;
 }
@@ -40,7 +40,7 @@ async function notFound(access: KubeAccess, name: string, error: unknown): Promi
   const explained = explainKubeError(error);
   if (explained instanceof NotFoundError) return explained;
   const { namespace } = access;
-  // Whoever may only read this one is told of this one.
+  // The error lists the other clusters, unless the user has no permission to list them.
   const all = await listClusters(access, namespace).catch(() => null);
   const there =
     all === null

@@ -26,10 +26,13 @@ export class SqlError extends Error {
   readonly code = 'sql';
   /** MySQL's error number; null if the connection was lost and the outcome is unknown. */
   readonly errno: number | null;
+  /** MySQL's error number even if the connection was lost, or a code such as ECONNREFUSED. */
+  readonly reason: number | string | undefined;
 
-  constructor(message: string, errno: number | null) {
+  constructor(message: string, errno: number | null, reason?: number | string) {
     super(message);
     this.errno = errno;
+    this.reason = reason;
   }
 }
 
@@ -66,7 +69,10 @@ export class ByteConnection {
     this.#connection = connection;
     this.#socket = socket;
     this.#abortListener = signal && addAbortListener(signal, () => this.close());
-    connection.on('error', (error) => this.#lose(toSqlError(error).message));
+    connection.on('error', (error) => {
+      const { message, reason } = toSqlError(error);
+      this.#lose(message, reason);
+    });
   }
 
   /**
@@ -225,8 +231,8 @@ export class ByteConnection {
     this.close();
   }
 
-  #lose(message: string): void {
-    this.#loss ??= new SqlError(message, null);
+  #lose(message: string, reason?: number | string): void {
+    this.#loss ??= new SqlError(message, null, reason);
     for (const reject of this.#waiting) reject(this.#loss);
     this.#waiting.clear();
   }
@@ -253,7 +259,7 @@ function toSqlError(error: QueryError): SqlError {
   const text = Buffer.from(error.message || (error.code ?? ''), 'latin1').toString();
   const message = printable(text).replace(/\.$/, '');
   const errno = error.errno ?? -1;
-  if (errno <= 0) return new SqlError(message, null);
+  if (errno <= 0) return new SqlError(message, null, error.code);
   const isUnknown = error.fatal || INTERRUPTIONS.includes(errno);
-  return new SqlError(`MySQL error ${errno}: ${message}`, isUnknown ? null : errno);
+  return new SqlError(`MySQL error ${errno}: ${message}`, isUnknown ? null : errno, errno);
 }

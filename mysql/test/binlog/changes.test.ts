@@ -3,28 +3,45 @@ import { test } from 'node:test';
 import { zstdCompressSync } from 'node:zlib';
 import fc from 'fast-check';
 import { readChanges } from '../../src/binlog/changes.ts';
+import { EVENT_TYPE } from '../../src/binlog/event-types.ts';
 import { LogBuilder } from './log-builder.ts';
 
-const ID = [7, 0, 0, 0, 0, 0, 0, 0];
-/** shop.t with an INT, and a column of this type that has a length of four bytes. */
-const mapOf = (type) =>
-  Buffer.from([...ID, ...Buffer.from('\x04shop\0\x01t\0'), 2, 3, type, 1, 4, 3]);
+const [INT, BLOB] = [3, 252];
+const TABLE_ID_AND_FLAGS = [7, 0, 0, 0, 0, 0, 0, 0];
+const COLUMN_COUNT = 2;
+const BOTH_COLUMNS = 0b11;
+const HEADER = { bytes: 19, typeAt: 4, sizeAt: 9 };
+/** The field "compression type" with one byte for zstd, and the end of the fields. */
+const ZSTD_FIELDS = [2, 1, 0, 0];
 
-function rowsOf(lengths) {
-  const rows = lengths.map((length) => {
-    if (length === null) return Buffer.from([2, 1, 1, 1, 1]);
-    const row = Buffer.alloc(9 + length, 0xff).fill(0, 0, 1);
-    row.writeUInt32LE(length, 5);
-    return row;
-  });
-  return Buffer.concat([Buffer.from([...ID, 2, 0, 2, 3]), ...rows]);
+/** shop.t has two nullable columns: an INT, and one of this type with a length of four bytes. */
+function mapOf(type) {
+  const names = Buffer.from('\x04shop\0\x01t\0');
+  const [metadataBytes, lengthBytes] = [1, 4];
+  const columns = [COLUMN_COUNT, INT, type, metadataBytes, lengthBytes, BOTH_COLUMNS];
+  return Buffer.from([...TABLE_ID_AND_FLAGS, ...names, ...columns]);
 }
 
-function logOf(lengths, { isCompressed = false, type = 252 } = {}) {
+/** One row for each length of the second column, which can be NULL. */
+function rowsOf(lengths) {
+  const rows = lengths.map((length) => {
+    const [nullBits, integer] = [length === null ? 0b10 : 0, [1, 1, 1, 1]];
+    const start = Buffer.from([nullBits, ...integer]);
+    if (length === null) return start;
+    const value = Buffer.alloc(4 + length, 0xff);
+    value.writeUInt32LE(length);
+    return Buffer.concat([start, value]);
+  });
+  const noExtraData = [2, 0];
+  const head = [...TABLE_ID_AND_FLAGS, ...noExtraData, COLUMN_COUNT, BOTH_COLUMNS];
+  return Buffer.concat([Buffer.from(head), ...rows]);
+}
+
+function logOf(lengths, { isCompressed = false, type = BLOB } = {}) {
   const log = new LogBuilder().format().gtid(1);
   const events = [
-    [19, mapOf(type)],
-    [32, rowsOf(lengths)],
+    [EVENT_TYPE.TABLE_MAP, mapOf(type)],
+    [EVENT_TYPE.DELETE_ROWS, rowsOf(lengths)],
   ];
   if (!isCompressed)
     return log
@@ -32,12 +49,14 @@ function logOf(lengths, { isCompressed = false, type = 252 } = {}) {
       .event(...events[1])
       .xid().bytes;
   const inner = events.flatMap(([code, body]) => {
-    const header = Buffer.alloc(19).fill(code, 4, 5);
-    header.writeUInt32LE(19 + body.length, 9);
+    const header = Buffer.alloc(HEADER.bytes);
+    header[HEADER.typeAt] = code;
+    header.writeUInt32LE(HEADER.bytes + body.length, HEADER.sizeAt);
     return [header, body];
   });
   const packed = zstdCompressSync(Buffer.concat(inner));
-  return log.event(40, Buffer.concat([Buffer.from([2, 1, 0, 0]), packed])).bytes;
+  const payload = Buffer.concat([Buffer.from(ZSTD_FIELDS), packed]);
+  return log.event(EVENT_TYPE.TRANSACTION_PAYLOAD, payload).bytes;
 }
 
 async function changesOf(bytes, chunkBytes = 64) {

@@ -11,6 +11,9 @@ import {
   openMysqldSandbox,
 } from '../../support/mysqld-sandbox.ts';
 
+/** How the clone plugin fails when the donor is named by an IPv6 address. */
+const ER_CLONE_SYS_CONFIG = /3869/;
+
 const found = await findRealMysqld();
 const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
 const skip = found.reason ?? (!canMount && 'optional: it needs a mount namespace for /etc/hosts');
@@ -30,11 +33,11 @@ test('a member clones by name and replicates by IPv6 address', { skip }, async (
   await primary.server.sql.configureSource(0);
   await primary.server.sql.allowWrites();
 
-  // The first adapter still binds its replication connection to 127.0.0.1.
+  // The replica's agent read its addresses before they changed, so a new one takes over its folder.
   const server = replica.again();
   const source = { ...primary.source, host: '::1' };
   const options = { signal: NEVER, beforeSwap: async () => {}, onProgress: () => {} };
-  await assert.rejects(server.clone(source, options), /3869/);
+  await assert.rejects(server.clone(source, options), ER_CLONE_SYS_CONFIG);
   await server.clone({ ...source, dnsName: 'primary.test' }, options);
   await server.start(NEVER);
   await server.sql.follow(source, { acknowledge: true });

@@ -71,8 +71,9 @@ export function rewriteSet(statement: Statement): { rewrites: Rewrite[]; isEmpty
       rewrites.push({ kind, detail: `SET ${assignment.name.toLowerCase()}`, edits });
       continue;
     }
-    const previous = isEmpty ? rewrites.pop() : undefined;
-    if (previous) rewrites.push({ ...previous, edits: [...previous.edits, ...remove(comma)] });
+    // If all earlier assignments were dropped, this one becomes the first and must lose its comma.
+    const dropped = isEmpty ? rewrites.pop() : undefined;
+    if (dropped) rewrites.push({ ...dropped, edits: [...dropped.edits, ...remove(comma)] });
     isEmpty = false;
     if (assignment.name === 'SQL_MODE')
       rewrites.push(...assignment.value.flatMap((it) => removeModes(it, statement.dialect)));

@@ -1,6 +1,6 @@
 /** After the cutover, the primary watches the source for as long as the spec names it. */
 import { type GtidSet, isEmptyGtids, parseGtidSet } from '@radondb/api';
-import type { ServerLogin } from '@radondb/mysql/client';
+import { type ServerLogin, SqlError } from '@radondb/mysql/client';
 import { messageOf } from '@radondb/runtime';
 import { addressOf } from '../../migration/channel.ts';
 import { findingOfUse } from '../../migration/problems.ts';
@@ -10,8 +10,14 @@ import { SourceWrites } from '../../migration/source-writes.ts';
 import { servingEpoch } from '../roles.ts';
 import type { MigrationContext } from './state.ts';
 
+const ER_SERVER_SHUTDOWN = 1053;
+const ER_SERVER_OFFLINE_MODE = 3032;
+
 /** The source is down, in offline_mode or not in DNS. After other errors it may still be in use. */
-const RETIRED = /\b(ECONNREFUSED|ENOTFOUND|MySQL error (1053|3032))\b/;
+function isRetired(error: unknown): boolean {
+  const reasons = ['ECONNREFUSED', 'ENOTFOUND', ER_SERVER_SHUTDOWN, ER_SERVER_OFFLINE_MODE];
+  return error instanceof SqlError && reasons.some((it) => it === error.reason);
+}
 
 export class SourceWatch {
   readonly #context: MigrationContext;
@@ -38,7 +44,7 @@ export class SourceWatch {
       context.findings.clear('SourceWatched');
     } catch (error) {
       const message = `Cannot watch the source of the migration at ${address}: ${messageOf(error)}. Correct that, or remove spec.bootstrap and spec.migration if the source is retired.`;
-      if (RETIRED.test(messageOf(error))) context.findings.clear('SourceWatched');
+      if (isRetired(error)) context.findings.clear('SourceWatched');
       else
         context.findings.report({
           type: 'SourceWatched',

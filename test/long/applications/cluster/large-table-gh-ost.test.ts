@@ -4,9 +4,13 @@ import { fetchGhOst, whyNoClients } from '../../cdc/cluster/change-data-capture/
 import { succeeded } from './applications/guide.ts';
 import { guide, largeTable, REBUILD } from './large-table/scenario.ts';
 
+/** The tool must stop because it has lost the primary, and not because of the data. */
+const LOST_CONNECTION = /connection|EOF|broken pipe/i;
 const skip = await whyNoClients(['go']);
 
-test('gh-ost rebuilds a large table through a failover', { skip }, async (t) => {
+test('gh-ost stops at a failover, and rebuilds a large table when it is started again', {
+  skip,
+}, async (t) => {
   const PATH = `${await fetchGhOst()}:${process.env['PATH']}`;
   const table = await largeTable(t, 'binlog', { PATH });
   const command = guide('gh-ost', 'sh').trim();
@@ -27,7 +31,10 @@ test('gh-ost rebuilds a large table through a failover', { skip }, async (t) => 
   await tool.copied('_orders_gho', 0.5);
   await table.killPrimary('_orders_gho');
   // gh-ost checks its connection only every 30 s, in which a fast machine can finish the copy.
-  if ((await tool.ended).code !== 0) {
+  const { code, output } = await tool.ended;
+  if (code !== 0) {
+    const fatal = output.split('\n').filter((line) => line.includes('FATAL'));
+    assert.match(fatal.join('\n'), LOST_CONNECTION);
     await cleanUp();
     succeeded(await table.start(faster, REBUILD).ended);
   }

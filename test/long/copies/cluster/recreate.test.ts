@@ -12,7 +12,11 @@ import { DemoCluster } from '../../../support/radondb-command.ts';
 const found = await findRealMysqld();
 
 describe('a cluster that is created again', { skip: 'reason' in found && found.reason }, () => {
-  let [demo, manifest, volume, saved] = Array.of();
+  let demo: DemoCluster;
+  let manifest: object;
+  /** The folder of the member's volume, and a copy of it from before the first deletion. */
+  let volume: string;
+  let saved: string;
   const api = (work) =>
     withAccess({ env: {}, terminal: null }, { data: demo.data, requestTimeout: 20_000 }, (it) =>
       work(it.client, it.call),

@@ -30,13 +30,14 @@ export async function publishConnection(
   if (obstacle !== null) return { status: UNBOUND, verdict: obstacle };
   const accepted = isAccepted && 'password' in password ? password.password : null;
   const stored = secretText(secret, 'password') || null;
-  const published = accepted ?? stored;
-  const isWritable = published !== null && server !== null && cluster?.allows === true;
-  const texts = isWritable ? connectionTexts(user, server, published) : {};
-  const isNew = isWritable && published !== stored;
-  if (stored === null && !isNew) return notYet(name, isAccepted);
+  // The Secret keeps its password until MySQL accepts another one.
+  const working = accepted ?? stored;
+  const canDescribe = working !== null && server !== null && cluster?.allows === true;
+  const texts = canDescribe ? connectionTexts(user, server, working) : {};
+  const hasNewPassword = canDescribe && working !== stored;
+  if (stored === null && !hasNewPassword) return notYet(name, isAccepted);
   // The active site serves a request for a rotation. A promotion must not repeat it.
-  const isRotated = isNew || cluster?.activeSite !== undefined;
+  const isRotated = hasNewPassword || cluster?.activeSite !== undefined;
   const written = await write(deps, user, connection, { texts, isRotated }, signal).catch(
     rejection,
   );
@@ -48,7 +49,7 @@ export async function publishConnection(
       requeueAfterMs: RETRY_MS.waiting,
     };
   }
-  if (isNew) {
+  if (hasNewPassword) {
     const event = { type: 'Normal', reason: E.changed, action: 'Reconcile' } as const;
     deps.events.record({ ...event, regarding: object, note: `Secret ${name} has a new password` });
   }
@@ -57,7 +58,7 @@ export async function publishConnection(
   return {
     status: { binding: { name }, passwordVersion: written.metadata.resourceVersion },
     // The next request limits the previous password to spec.keepOldPassword.
-    ...(isNew && { requeueAfterMs: 1_000 }),
+    ...(hasNewPassword && { requeueAfterMs: 1_000 }),
   };
 }
 
