@@ -506,7 +506,7 @@ spec:
                       type: integer
                       minimum: 0
                       maximum: 50
-                      description: "For volumes on the node's own disk: the share of that disk that members leave free, so that the kubelet does not evict them. Default: 15, or 0 for clusters created before 0.5.0."
+                      description: "For volumes on the node's own disk: the share of that disk that members leave free, so that the kubelet does not evict them. Default in new clusters: 15."
                     labels:
                       type: object
                       maxProperties: 64
@@ -566,7 +566,7 @@ spec:
                     maxAge:
                       type: string
                       maxLength: 32
-                      description: "Older binary log files are purged. Default: binlog_expire_logs_seconds if spec.mysql.config sets it, otherwise 168h, or 720h for clusters created before this field existed."
+                      description: "Older binary log files are purged. Default: binlog_expire_logs_seconds if spec.mysql.config sets it, otherwise 168h in new clusters."
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours or minutes, like 168h or 30m
@@ -577,7 +577,7 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 100
-                      description: "The oldest files are purged while the binary logs exceed this share of spec.storage.size. Default: 25, or 100 for clusters created before this field existed."
+                      description: "The oldest files are purged while the binary logs exceed this share of spec.storage.size. Default in new clusters: 25."
                 ha:
                   type: object
                   description: High availability settings.
@@ -588,7 +588,7 @@ spec:
                         - voters
                         - none
                       type: string
-                      description: "Which replicas close the sessions whose locks block replication, once the lag reaches half of maxLag. voters exempts the readers, for long reports. Default: all, or none for clusters created before this field existed."
+                      description: "Which replicas close the sessions whose locks block replication, once the lag reaches half of maxLag. voters exempts the readers, for long reports. Default in new clusters: all."
                     failover:
                       type: object
                       description: Automatic failover settings.
@@ -610,7 +610,7 @@ spec:
                               reason: FieldValueInvalid
                         immediateOnCrash:
                           type: boolean
-                          description: "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default: true, except for clusters created before this field existed."
+                          description: "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default in new clusters: true."
                         onSlowDisk:
                           type: boolean
                           description: "Whether to switch over when the primary's disk is far slower than those of the other voters. Default: true, or false for clusters created by 0.4.0 or earlier."
@@ -620,7 +620,7 @@ spec:
                       properties:
                         enabled:
                           type: boolean
-                          description: "Whether the primary delays commits while no replica keeps up. Default: true, except for clusters created before this field existed."
+                          description: "Whether the primary delays commits while no replica keeps up. Default in new clusters: true."
                         maxCatchUp:
                           type: string
                           maxLength: 32
@@ -669,7 +669,7 @@ spec:
                         - replica
                         - none
                       type: string
-                      description: "Who serves reads when all replicas exceed maxLag. primary: the primary. replica: the most current replica, whatever its lag. none: NAME-replicas has no endpoint, and the proxies use the primary. Unless it is none, a replica that was within maxLag also serves until an election ends, and read sessions of the proxies return from the primary. Default: primary, or none for clusters created before this field existed."
+                      description: "Who serves reads when all replicas exceed maxLag. primary: the primary. replica: the most current replica, whatever its lag. none: NAME-replicas has no endpoint, and the proxies use the primary. Unless it is none, a replica that was within maxLag also serves until an election ends, and read sessions of the proxies return from the primary. Default in new clusters: primary."
                     replaceLostMembers:
                       type: object
                       description: Replacement of members whose local volume is on a node that was deleted or tainted out-of-service.
@@ -694,7 +694,7 @@ spec:
                       description: "Whether switchovers, restarts and evictions wait for a running DDL statement and for its replay. Default: true, or false for clusters created by 0.3.0 or earlier."
                     warmReplicas:
                       type: boolean
-                      description: "Whether promotable replicas keep the tables that the primary has cached in their buffer pools. Default: true, except for clusters created before this field existed."
+                      description: "Whether promotable replicas keep the tables that the primary has cached in their buffer pools. Default in new clusters: true."
                     durability:
                       enum:
                         - standard
@@ -3132,7 +3132,7 @@ spec:
                           description: The request applies only while spec.sites.term has this value.
                     staleReads:
                       type: boolean
-                      description: "Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default: false, except for clusters created before this field existed."
+                      description: "Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default in new clusters: false."
                     waitForPeer:
                       type: boolean
                       description: "Whether a new cluster that is declared active in term 1 waits for the other site to answer, as it always does in later terms. This keeps a site that is recreated empty from accepting writes. Default: false."
@@ -5053,7 +5053,7 @@ spec:
                       description: Time for a switchover and a clean shutdown of MySQL. Defaults to 120.
                     tcpKeepalive:
                       type: boolean
-                      description: Sets two safe sysctls, so that an unreachable client loses its locks after a minute instead of two hours. Defaults to true in clusters created with 0.3.0 or later.
+                      description: "Sets two safe sysctls, so that an unreachable client loses its locks after a minute instead of two hours. Default in new clusters: true."
                     serviceAccountAnnotations:
                       type: object
                       maxProperties: 64

@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     radondb.com/ignored-restart: ""
-    radondb.com/applied: 8c7a7b2631489609
+    radondb.com/applied: 8b474a2a37b85772
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -42,6 +42,7 @@ spec:
       annotations:
         radondb.com/revision: d96caf782c29f8e0
         radondb.com/static-revision: d96caf782c29f8e0
+        radondb.com/agent-image: radondb/mysql-agent:1.0.0
     spec:
       serviceAccountName: demo
       automountServiceAccountToken: true

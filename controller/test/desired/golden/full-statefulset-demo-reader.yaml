@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     radondb.com/ignored-restart: ""
-    radondb.com/applied: 7793decc338262f8
+    radondb.com/applied: fd54f4d6eba6c3c5
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -46,6 +46,7 @@ spec:
         cluster-autoscaler/safe-to-evict: "false"
         radondb.com/revision: 4b6c9f665905e613
         radondb.com/static-revision: 4b6c9f665905e613
+        radondb.com/agent-image: radondb/mysql-agent:1.0.0
     spec:
       serviceAccountName: demo
       automountServiceAccountToken: true

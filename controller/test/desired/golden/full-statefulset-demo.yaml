@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     radondb.com/ignored-restart: ""
-    radondb.com/applied: 7aac06003d7c7aac
+    radondb.com/applied: b66e65c2972bc660
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -44,6 +44,7 @@ spec:
         cluster-autoscaler/safe-to-evict: "false"
         radondb.com/revision: e513674f38d9d329
         radondb.com/static-revision: e513674f38d9d329
+        radondb.com/agent-image: radondb/mysql-agent:1.0.0
     spec:
       serviceAccountName: demo
       automountServiceAccountToken: true
