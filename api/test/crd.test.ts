@@ -173,8 +173,15 @@ describe('the API reference', () => {
   /** Follows the links from a section to a field, as a reader does. */
   function leadsTo(anchor, steps, length = 1) {
     const name = steps.slice(0, length).join('.').replace(/\[\]$/, '');
-    const type = sections.get(anchor)?.split(`\n| \`${name}\` | `)[1]?.split(' | ')[0];
-    if (type === undefined) return false;
+    const row = sections
+      .get(anchor)
+      ?.split('\n')
+      .map((line) => line.split('|'))
+      .find(([, fields]) => fields?.includes(`\`${name}\``));
+    if (row === undefined) return false;
+    const [, , type, description] = row;
+    const earlier = /^ As in \[.*\(#(\w+)\) $/.exec(description)?.[1];
+    if (earlier) return leadsTo(earlier, steps, length);
     if (length === steps.length || type.includes('Kubernetes ')) return true;
     const link = /\(#(\w+)\)/.exec(type)?.[1];
     return link ? leadsTo(link, steps.slice(length)) : leadsTo(anchor, steps, length + 1);
@@ -198,7 +205,20 @@ describe('the API reference', () => {
 
   it('includes the messages of the rules', () => {
     assert.match(text, /`storage\.size` cannot be removed/);
-    assert.match(text, /\*\*Required\.\*\*/);
+    assert.match(text, /`clusterId`, `from`, `to`, `ignoreConflicts` cannot be changed/);
+    assert.match(text, /`maxReplicas`\* \|/);
+  });
+
+  it('states common formats and fields once', () => {
+    for (const words of [/an amount of bytes/gi, /are set by the operator/g, /the kstatus/g])
+      assert.equal(text.match(words)?.length, 1, String(words));
+    assert.match(text, /`job\.maxBandwidth` \| size \|/);
+  });
+
+  it('uses every format that it defines', () => {
+    const [legend, kinds] = text.split('\n## MysqlCluster\n');
+    for (const [, name] of [...legend.matchAll(/^\| (\w[\w ]*) \|/gm)].slice(1))
+      assert.ok(kinds.includes(` ${name} |`), name);
   });
 
   it('is the one that is checked in', () => {

@@ -1,5 +1,5 @@
 import { textOf } from '../record.ts';
-import { RESERVED_PREFIX } from '../v1/pod.ts';
+import { noReservedKeys } from '../v1/pod.ts';
 import type { KindDescription } from './custom-resource.ts';
 import { isSchema, type JsonSchema } from './structural-schema.ts';
 
@@ -25,16 +25,99 @@ const KUBERNETES_TYPES: Readonly<Record<string, string>> = {
   namespaceSelector: 'LabelSelector',
 };
 
-/** String formats that many fields have, by their validation message. */
-const FORMATS: Readonly<Record<string, string>> = {
-  'must be lower case letters, digits, "-" and "."': 'name',
-  'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/':
-    'key',
-  'must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."':
-    'path',
-  'must be an amount like 500m, 2, 512Mi or 20Gi': 'quantity',
-  'must be a duration like 30s, 5m or 1h': 'duration',
-};
+/** String formats that several fields have. A field's validation message selects its format. */
+const FORMATS: readonly { name: string; message: RegExp; meaning: string }[] = [
+  {
+    name: 'name',
+    message: /^must be (the name of a \w+: )?lower case letters, digits, "-" and "\."$/,
+    meaning: 'Lower case letters, digits, "-" and "."',
+  },
+  {
+    name: 'DNS label',
+    message: /^must be the name of a namespace:/,
+    meaning: 'Lower case letters, digits and "-"',
+  },
+  {
+    name: 'short DNS label',
+    message: /^must be (a DNS label of at most 40 |the name of a MysqlCluster:)/,
+    meaning:
+      'A DNS label of at most 40 characters that begins with a letter and does not end with "-"',
+  },
+  {
+    name: 'key',
+    message: /^must be at most 63 letters, .* after an optional prefix/,
+    meaning:
+      'At most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/',
+  },
+  {
+    name: 'path',
+    message: /^must be a relative path /,
+    meaning:
+      'A relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."',
+  },
+  {
+    name: 'quantity',
+    message: /^must be an amount like /,
+    meaning: 'An amount like 500m, 2, 512Mi or 20Gi',
+  },
+  {
+    name: 'size',
+    message: /^must be an amount of bytes /,
+    meaning: 'An amount of bytes like 500Mi or 20Gi',
+  },
+  {
+    name: 'duration',
+    message: /^must be a duration (like|in hours)/,
+    meaning: 'A duration like 500ms, 30s, 1m30s or 168h. The largest unit is the hour.',
+  },
+  {
+    name: 'time',
+    message: /^must be a time with a time zone/,
+    meaning:
+      'An RFC 3339 time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00',
+  },
+  {
+    name: 'cron',
+    message: /^must have five fields /,
+    meaning: 'Five fields (minute, hour, day of month, month, day of week), such as `0 2 * * *`',
+  },
+  {
+    name: 'timeline',
+    message: /^must be the ID of a timeline/,
+    meaning: 'The ID of a timeline, as in status.clusterId of a MysqlCluster',
+  },
+  {
+    name: 'GTID',
+    message: /^must be a single GTID/,
+    meaning: 'A single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23',
+  },
+  {
+    name: 'user name',
+    message: /^must be 1 to 32 of letters, digits, "_", "-", "\." and "@"/,
+    meaning:
+      '1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"',
+  },
+  {
+    name: 'identifier',
+    message: /^must be 1 to 64 characters without quotes, backslash, .* spaces$/,
+    meaning:
+      '1 to 64 characters without quotes, backslash, `/`, `;`, `*`, `%` or leading or trailing spaces',
+  },
+];
+
+/** A status has no validation messages, so its times are recognized by their description. */
+const TIME_NOTE = ' (RFC 3339)';
+
+/** The type of labels and annotations that may not use the operator's keys. */
+const METADATA_MAP = 'metadata map';
+
+/** The first section that has a row, by the text of that row. */
+type FirstSections = Map<string, string>;
+
+interface Row {
+  readonly field: string;
+  readonly text: string;
+}
 
 interface ObjectType {
   /** The first field that has this type. */
@@ -49,17 +132,21 @@ type Types = ReadonlyMap<string, ObjectType>;
 /** `docs/reference/api.md`: every field with its type, default, description and rules. */
 export function renderApiReference(kinds: readonly KindDescription[]): string {
   const types = objectTypes(kinds);
+  const firstSections: FirstSections = new Map();
   const lines = [
     '# API reference',
     '',
     '<!-- Generated from api/src/v1 by npm run generate. -->',
     '',
     'Group `radondb.com`, version `v1`. The same descriptions are available from `kubectl explain`, for example `kubectl explain myc.spec.storage`. It also lists the supported fields of the Kubernetes types.',
-    'Fields are optional unless marked as required, which applies when their parent is set. The API server enforces the rules listed here. The admission webhook enforces additional rules and reports all violations at once.',
+    'A field with an asterisk is required when its parent is set, and the others are optional. The API server enforces the rules listed here. The admission webhook enforces additional rules and reports all violations at once.',
     '',
-    'A type is described at the first field that has it, and the others link there.',
+    'An object type or a group of fields is described where it first occurs, and later occurrences link there. These types are used throughout:',
     '',
-    ...Object.entries(FORMATS).map(([message, name]) => `- A **${name}** ${message}.`),
+    '| Type | Meaning |',
+    '| --- | --- |',
+    ...FORMATS.map(({ name, meaning }) => `| ${name} | ${meaning} |`),
+    `| ${METADATA_MAP} | A map to string. The keys ${noReservedKeys.message}. |`,
     '',
     ...kinds.flatMap(({ kind, shortName, schema }) => [
       `## ${kind}`,
@@ -70,7 +157,7 @@ export function renderApiReference(kinds: readonly KindDescription[]): string {
       '',
       ...[...new Set(types.values())]
         .filter((type) => type.path.startsWith(`${kind}.`) && hasSection(type))
-        .flatMap((type) => section(type, types)),
+        .flatMap((type) => section(type, types, firstSections)),
     ]),
   ];
   return `${lines.join('\n').replaceAll('\n\n\n', '\n\n').trimEnd()}\n`;
@@ -118,8 +205,12 @@ function hasSection({ path, schema, isShared }: ObjectType): boolean {
   );
 }
 
-function section({ path, schema }: ObjectType, types: Types): string[] {
-  const rows: string[] = [];
+function section(
+  { path, schema }: ObjectType,
+  types: Types,
+  firstSections: FirstSections,
+): string[] {
+  const rows: Row[] = [];
   const rules: string[] = [];
   const add = (prefix: string, object: JsonSchema): void => {
     const required = Array.isArray(object['required']) ? object['required'] : [];
@@ -127,8 +218,9 @@ function section({ path, schema }: ObjectType, types: Types): string[] {
     for (const [name, child] of Object.entries(propertiesOf(object))) {
       const step = prefix + stepOf(name, child);
       const type = types.get(`${path}.${step}`);
-      const text = typeOf(child, objectName(name, type));
-      rows.push(`| \`${prefix}${name}\` | ${text} | ${describe(child, required.includes(name))} |`);
+      const field = `\`${prefix}${name}\`${required.includes(name) ? '*' : ''}`;
+      const text = `| ${field} | ${typeOf(child, objectName(name, type))} | ${describe(child)} |`;
+      rows.push({ field, text });
       if (type !== undefined && !hasSection(type)) add(`${step}.`, type.schema);
     }
   };
@@ -138,25 +230,48 @@ function section({ path, schema }: ObjectType, types: Types): string[] {
     '',
     '| Field | Type | Description |',
     '| --- | --- | --- |',
-    ...rows,
+    ...withoutRepeats(path, rows, firstSections),
     '',
     ...rules,
     '',
   ];
 }
 
+/**
+ * Replaces several rows that an earlier section has word for word by one link. The top level of a
+ * spec stays complete, because manifests are written from it.
+ */
+function withoutRepeats(
+  path: string,
+  rows: readonly Row[],
+  firstSections: FirstSections,
+): string[] {
+  for (const { text } of rows) if (!firstSections.has(text)) firstSections.set(text, path);
+  if (path.endsWith('.spec')) return rows.map(({ text }) => text);
+  return rows.flatMap((row) => {
+    const first = firstSections.get(row.text) ?? path;
+    const group = rows.filter(({ text }) => firstSections.get(text) === first);
+    if (first === path || group.length < 2) return [row.text];
+    const fields = group.map(({ field }) => field).join(', ');
+    return row === group[0] ? [`| ${fields} | | As in [${first}](#${anchorOf(first)}) |`] : [];
+  });
+}
+
+function anchorOf(path: string): string {
+  return path.toLowerCase().replace(/\W/g, '');
+}
+
 function objectName(field: string, type: ObjectType | undefined): string {
   if (type === undefined)
     return field in KUBERNETES_TYPES ? `Kubernetes ${KUBERNETES_TYPES[field]}` : 'object';
-  return hasSection(type) ? `[object](#${type.path.toLowerCase().replace(/\W/g, '')})` : 'object';
+  return hasSection(type) ? `[object](#${anchorOf(type.path)})` : 'object';
 }
 
-function describe(schema: JsonSchema, isRequired: boolean): string {
+function describe(schema: JsonSchema): string {
   const item = itemOf(schema);
   const ofItem = item !== schema && isObject(item) ? textOf(item['description']) : '';
   const words = [
-    isRequired ? '**Required.**' : '',
-    textOf(schema['description']),
+    textOf(schema['description']).replace(TIME_NOTE, ''),
     // A very short description only repeats the item's name.
     ofItem.split(' ').length > FEW ? `Each item: ${ofItem}` : '',
     'default' in schema ? `Default: \`${JSON.stringify(schema['default'])}\`.` : '',
@@ -168,9 +283,14 @@ function describe(schema: JsonSchema, isRequired: boolean): string {
 }
 
 function rulesOf(schema: JsonSchema, prefix: string): string[] {
-  return rulesIn(schema).map(({ fieldPath = '', message }) => {
-    const field = (prefix + fieldPath.replace(/^\./, '')).replace(/\.$/, '');
-    return field === '' ? `- ${message}` : `- \`${field}\` ${message}`;
+  const rules = rulesIn(schema);
+  return [...new Set(rules.map(({ message }) => message))].map((message) => {
+    const fields = rules
+      .filter((rule) => rule.message === message)
+      .map(({ fieldPath = '' }) => (prefix + fieldPath.replace(/^\./, '')).replace(/\.$/, ''))
+      .filter((field) => field !== '')
+      .map((field) => `\`${field}\``);
+    return fields.length === 0 ? `- ${message}` : `- ${fields.join(', ')} ${message}`;
   });
 }
 
@@ -180,9 +300,8 @@ function validations(schema: JsonSchema): string[] {
     rulesIn(schema)
       // These messages make sense only beside the rejected privilege.
       .filter(({ message }) => !message.startsWith('is never granted'))
-      .map(
-        ({ message }) => `${message.startsWith(RESERVED_PREFIX) ? 'The keys' : 'It'} ${message}.`,
-      )
+      .filter(({ message }) => message !== noReservedKeys.message)
+      .map(({ message }) => `It ${message}.`)
   );
 }
 
@@ -195,7 +314,7 @@ function boundsOf(schema: JsonSchema): string {
   const target = itemOf(schema);
   const own = target['x-radondb-message'];
   const parts: string[] = [];
-  if (typeof own === 'string' && !(own in FORMATS))
+  if (typeof own === 'string' && formatOf(target) === undefined)
     parts.push(`${schema === target ? 'It' : 'Each'} ${own}.`);
   const { minimum, maximum, maxItems, minItems, enum: values } = schema;
   if (Array.isArray(values) && values.length > MAX_INLINE_VALUES)
@@ -209,8 +328,16 @@ function boundsOf(schema: JsonSchema): string {
   return parts.join(' ');
 }
 
+function formatOf(schema: JsonSchema): string | undefined {
+  if (rulesIn(schema).some(({ message }) => message === noReservedKeys.message))
+    return METADATA_MAP;
+  if (schema['type'] === 'string' && textOf(schema['description']).includes(TIME_NOTE))
+    return 'time';
+  return FORMATS.find(({ message }) => message.test(textOf(schema['x-radondb-message'])))?.name;
+}
+
 function typeOf(schema: JsonSchema, object: string): string {
-  const format = FORMATS[textOf(schema['x-radondb-message'])];
+  const format = formatOf(schema);
   if (format !== undefined) return format;
   const { type, items, additionalProperties } = schema;
   if (Array.isArray(schema['enum'])) {
