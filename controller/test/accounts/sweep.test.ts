@@ -39,6 +39,7 @@ function aCluster(account = {}, spec = {}) {
     labels: {},
     events: [],
     conditions: [],
+    messages: [],
     status: {},
     capabilities: CAPABILITIES,
     defaultsVersion: 2,
@@ -108,6 +109,7 @@ function aCluster(account = {}, spec = {}) {
     assert.equal(accounts[1], accounts[0], 'the second check changes nothing');
     const { conditions } = sweeps.withConditions(observation, {});
     world.conditions = conditions.map((it) => `${it.type}=${it.status} ${it.reason}`);
+    world.messages = conditions.map((it) => it.message);
     return [world.account.locked ? 'locked' : 'open', ...world.account.schemas].join(' ');
   }
   return world;
@@ -166,6 +168,7 @@ describe('a retained account', () => {
     const world = aCluster({ retained: true }, { accounts: ALL });
     assert.equal(await world.sweep({ defaultsVersion: 1 }), 'open orders');
     assert.deepEqual(world.conditions, UNENFORCED);
+    assert.match(world.messages[0], /or an earlier release of the operator: /);
     assert.equal(await world.sweep({ spec: {} }), 'locked orders');
     assert.equal(await world.sweep({ spec: { accounts: SHARED } }), 'open orders');
     assert.equal(await world.sweep({ spec: { accounts: ALL } }), 'open');
