@@ -50,6 +50,7 @@ function htmlPage(title: string, body: string): string {
   return `<!doctype html>
 <meta charset="utf-8">
 <meta name="color-scheme" content="light dark">
+<link rel="icon" href="data:,">
 <title>${escapeHtml(title)}</title>
 <pre>${body}</pre>
 `;

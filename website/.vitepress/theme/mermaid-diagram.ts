@@ -3,6 +3,7 @@ import mermaidUrl from '@mermaid-js/tiny/dist/mermaid.tiny.js?url';
 import { defineComponent, h, onMounted, ref, useId, type VNode } from 'vue';
 
 declare const mermaid: {
+  initialize(config: object): void;
   render(id: string, source: string): Promise<{ svg: string }>;
 };
 
@@ -25,6 +26,7 @@ export const MermaidDiagram = defineComponent({
     const svg = ref<string>();
     onMounted(async () => {
       await loadMermaid();
+      mermaid.initialize({ startOnLoad: false, sequence: { wrap: true, width: 220 } });
       svg.value = (await mermaid.render(id, source)).svg;
     });
     return () =>
