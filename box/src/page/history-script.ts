@@ -8,31 +8,32 @@ const seconds = (time) => Date.parse(time) / 1000;
 function startHistory(frame) {
   const [plot, legend, tables, members] = ['.plot', '.legend', '.report', 'select'].map((it) => frame.querySelector(it));
   let hours = 1, chart = null, selected = null, asked = 0;
+  const isInUse = () => selected || plot.matches(':hover') || !getSelection().isCollapsed;
   // Only the answer to the latest question is shown.
-  const load = async ([since, until], show) => {
+  const load = async ([since, until], show, isAutomatic) => {
     const question = ++asked;
     const query = new URLSearchParams({ cluster: frame.dataset.cluster, of: members.value, since, until });
     const answer = await fetch('/history?' + query).then((it) => it.json(), () => ({ problem: 'Cannot reach the status page.' }));
-    if (question !== asked) return;
+    // A new chart would cancel a drag that has begun meanwhile.
+    if (question !== asked || (isAutomatic && isInUse())) return;
     if (answer.problem) { tables.textContent = answer.problem; chart?.destroy(); chart = null; legend.replaceChildren(); return; }
     tables.innerHTML = answer.html;
     show?.(answer);
   };
-  const refresh = () => {
+  const refresh = (isAutomatic) => {
     selected = null;
     for (const it of frame.querySelectorAll('button')) it.ariaPressed = Number(it.dataset.hours) === hours;
     return load([Date.now() - hours * 3600000, Date.now()], (report) => {
       chart?.destroy();
       chart = drawLoad(plot, legend, report, (range) => range ? load(selected = range) : selected && refresh());
-    });
+    }, isAutomatic);
   };
   frame.addEventListener('click', ({ target }) => { if (target.dataset.hours) { hours = Number(target.dataset.hours); refresh(); } });
-  members.addEventListener('change', refresh);
+  members.addEventListener('change', () => refresh());
   new ResizeObserver(() => plot.clientWidth > 200 && chart?.setSize({ width: plot.clientWidth, height: 220 })).observe(plot);
   const timer = setInterval(() => {
     if (!frame.isConnected) return clearInterval(timer);
-    const isInUse = selected || plot.matches(':hover') || !getSelection().isCollapsed;
-    if (!document.hidden && !isInUse && (hours <= 6 || chart === null)) refresh();
+    if (!document.hidden && !isInUse() && (hours <= 6 || chart === null)) refresh(true);
   }, 15000);
   refresh();
 }
