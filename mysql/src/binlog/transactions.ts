@@ -6,7 +6,7 @@ import { decodeXaEnd, decodeXaPrepare, type XaChange } from './xa.ts';
 
 /**
  * How a transaction ends, which determines whether InnoDB can roll it back while it is only
- * prepared (docs/design/rewind.md, step 4). It can for all kinds except `other`, such as
+ * prepared (docs/design/rewind.md, "Two traps"). It can for all kinds except `other`, such as
  * non-transactional changes that end with a COMMIT statement, or DDL without an XID.
  */
 export type TransactionKind = 'xid' | 'payload' | 'ddl' | 'xa-prepare' | 'other';

@@ -19,7 +19,7 @@ test('a slow update of the chart does not cancel a selection that is being dragg
     if (minutesAsked.push((options.untilMs - options.sinceMs) / 60_000) === 2) await update.promise;
     return { ...loadReportOf([], options), events: [], warnings: [] };
   };
-  const body = `<link rel="stylesheet" href="/uplot.css"><script src="/uplot.js"></script>
+  const body = `<!doctype html><link rel="stylesheet" href="/uplot.css"><script src="/uplot.js"></script>
     ${renderHistoryFrame(cluster).html}
     <script>${HISTORY_SCRIPT} startHistory(document.querySelector('.history'))</script>`;
   const server = express()
@@ -42,7 +42,9 @@ test('a slow update of the chart does not cancel a selection that is being dragg
   await page.waitForTimeout(500);
   await page.mouse.move(x + width / 2, y + 50, { steps: 3 });
   await page.mouse.up();
-  await eventually('the page asks for the selection', () => minutesAsked.length > 2, { withinMs: 20_000 });
+  await eventually('the page asks for the selection', () => minutesAsked.length > 2, {
+    withinMs: 20_000,
+  });
   assert.ok(minutesAsked[2] > 14 && minutesAsked[2] < 19, `${minutesAsked[2]} of 60 minutes`);
   assert.deepEqual(browser.errors, []);
 });
