@@ -42,7 +42,9 @@ export async function usageOfPod(pod): Promise<Usage> {
   };
   for (const { pid, program } of processesIn(pod)) {
     const status = read(`/proc/${pid}/status`);
-    parts[`${name}/${program}`] ??= {
+    // A worker of the agent ends with each switchover.
+    if (program === 'node' && !/^NSpid:.*\s1$/m.test(status)) continue;
+    parts[`${name}/${program}`] = {
       memoryMiB: Number(/RssAnon:\s*(\d+)/.exec(status)[1]) / 1024,
       threads: Number(/Threads:\s*(\d+)/.exec(status)[1]),
       openFiles: readdirSync(`/proc/${pid}/fd`).length,

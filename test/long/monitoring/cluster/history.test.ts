@@ -27,7 +27,7 @@ describe('the load history', () => {
   /** The minutes of the history are those of the clock. */
   const nextMinute = async (name) => {
     await sleep(MINUTE_MS - (Date.now() % MINUTE_MS) + 2_000);
-    times[name] = new Date(Date.now() - (Date.now() % MINUTE_MS)).toISOString().replace('.000', '');
+    times[name] = `${new Date().toISOString().slice(0, 16)}:00Z`;
   };
   const top = (...args) => demo.read('top', 'demo', ...args);
   const report = async (...args) => JSON.parse(await top(...args, '-o', 'json'));
@@ -76,7 +76,8 @@ describe('the load history', () => {
     [[{ holderId }]] = await holder.query('SELECT CONNECTION_ID() AS holderId');
     await holder.query('BEGIN');
     await holder.query("UPDATE stock SET n = LENGTH('secret') WHERE id <= 3");
-    await sleep(25_000);
+    // Long enough to stand out where commits are slow, and shorter than innodb_lock_wait_timeout.
+    await sleep(45_000);
     await holder.query('ROLLBACK');
 
     await nextMinute('burst');
