@@ -1,6 +1,6 @@
 /** Chooses the next server of a session that has left its own, and continues the session there. */
 import { type Backend, backendKey, type ProxyKind } from './backend.ts';
-import type { LoginPrimer, KnownAccounts } from './known-accounts.ts';
+import type { KnownAccounts, LoginPrimer } from './known-accounts.ts';
 import { LoginTrials } from './move-logins.ts';
 import type { ProxyOptions } from './options.ts';
 import { UnmovableError } from './protocol/obstacle.ts';

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { loadReportOf } from '@radondb/api/history';
 import express from 'express';
-import { historyRoutes, renderHistoryFrame } from '../../../box/src/page/history.ts';
-import { HISTORY_SCRIPT } from '../../../box/src/page/history-script.ts';
-import { openBrowser } from '../../support/monitoring/browser.ts';
-import { skipWithout } from '../../support/monitoring/programs.ts';
-import { eventually } from '../../support/wait.ts';
+import { openBrowser } from '../../../test/support/monitoring/browser.ts';
+import { skipWithout } from '../../../test/support/monitoring/programs.ts';
+import { eventually } from '../../../test/support/wait.ts';
+import { historyRoutes, renderHistoryFrame } from '../../src/page/history.ts';
+import { HISTORY_SCRIPT } from '../../src/page/history-script.ts';
 
 test('a slow update of the chart does not cancel a selection that is being dragged', {
   skip: await skipWithout('chromium'),
