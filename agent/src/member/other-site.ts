@@ -15,4 +15,9 @@ export interface OtherSite {
   measureLag(executed: GtidSet): void;
   /** Whether this member is on a standby, and too far behind the active site to serve reads. */
   isTooFarBehind(): boolean;
+  /**
+   * The time since a standby's member had all data of the active site. It is 0 if that is too short
+   * to be measured, and infinite if the member has not had it since the agent started.
+   */
+  behindMs(): number;
 }

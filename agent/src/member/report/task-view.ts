@@ -26,7 +26,13 @@ export function viewOf(context: SiteContext, isStopping: () => boolean): MemberV
       return heard && { health: heard.health, ageMs: clock.monotonicMs() - heard.heardAtMs };
     },
     observation: () => observed.observation,
-    lagMs: () => excessLagOf(context) ?? lagOf(context),
+    lagMs: () => {
+      // A standby without its link receives nothing, so its own lag stays zero.
+      const siteMs = context.otherSite.behindMs();
+      if (siteMs === Number.POSITIVE_INFINITY) return null;
+      const excessMs = excessLagOf(context);
+      return excessMs ?? (siteMs === 0 ? lagOf(context) : Math.max(siteMs, lagOf(context) ?? 0));
+    },
     mysqldPid: () => server.pid,
     crashedAtMs: () => crashedAtMs,
     peerSite: () => context.otherSite.latest(),

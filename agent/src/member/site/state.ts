@@ -69,12 +69,18 @@ export class SiteState implements OtherSite {
 
   /** Without news from the active site, the data counts as old: that site may still be writing. */
   isTooFarBehind(): boolean {
-    const { config, cluster, clock } = this.#ports;
+    const { config, cluster } = this.#ports;
     const { site } = cluster.state;
     if (site?.role !== 'standby' || config.sites?.refusesStaleReads !== true) return false;
     if (site.diverged !== null) return true;
+    return this.behindMs() > (config.maxLagMs ?? Infinity);
+  }
+
+  behindMs(): number {
+    const { cluster, clock } = this.#ports;
+    if (cluster.state.site?.role !== 'standby') return 0;
     const currentAtMs = Math.max(this.#lag.currentAtMs ?? -Infinity, this.#activeAtMs);
-    const limitMs = Math.max(config.maxLagMs ?? Infinity, MIN_LAG_LIMIT_MS);
-    return clock.monotonicMs() - currentAtMs > limitMs;
+    const sinceMs = clock.monotonicMs() - currentAtMs;
+    return sinceMs > MIN_LAG_LIMIT_MS ? sinceMs : 0;
   }
 }
