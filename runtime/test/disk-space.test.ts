@@ -6,7 +6,11 @@ import { spaceOf } from '../src/files/disk-space.ts';
 
 test('blocks are counted in fragments, which on virtiofs are smaller than the transfer size', async (t) => {
   const virtiofs = { bsize: 1024 ** 2, frsize: 4_096, blocks: 1_000, bavail: 10 };
-  t.mock.method(promises, 'statfs', async () => virtiofs);
+  const statfs = t.mock.method(promises, 'statfs', async () => virtiofs);
   syncBuiltinESMExports();
+  t.after(() => {
+    statfs.mock.restore();
+    syncBuiltinESMExports();
+  });
   assert.deepEqual(await spaceOf('.'), { freeBytes: 40_960, totalBytes: 4_096_000 });
 });
