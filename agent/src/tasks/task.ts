@@ -41,7 +41,7 @@ export interface MemberView {
   health(member: string): { readonly health: MemberHealth; readonly ageMs: number } | null;
   /** The agent's latest periodic reading of its mysqld. */
   observation(): MysqlObservation | null;
-  /** The replication lag beyond an intended delay. Null if it is unknown. */
+  /** The lag beyond an intended delay, on a standby also behind the active site. Null if unknown. */
   lagMs(): number | null;
   /** Null while mysqld does not run. */
   mysqldPid(): number | null;
