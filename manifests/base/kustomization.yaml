@@ -19,4 +19,4 @@ resources:
 images:
   - name: radondb-mysql-operator
     newName: registry.invalid/mysql-operator
-    newTag: 0.4.0
+    newTag: 0.5.0
