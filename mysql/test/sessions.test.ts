@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
+import { queryObjects } from 'node:v8';
+import { Connection } from 'mysql2';
 import { aMysql, PASSWORD, USER } from '../../proxy/test/fake-mysql.ts';
 import { until } from '../../proxy/test/fakes.ts';
 import { Sessions } from '../src/client/sessions.ts';
@@ -71,4 +73,28 @@ test('concurrent uses share the open connection while logins are blocked', async
     await Promise.all([1, 2, 3].map(() => sessions.warm(10_000)));
   t.mock.timers.reset();
   assert.equal(logins, 3, 'blocked logins do not pile up');
+});
+
+test('a connection does not keep the closed ones in memory', async (t) => {
+  const server = await aMysql('one');
+  const { host, port } = server.target;
+  const sessions = new Sessions({ host, port, user: USER, password: PASSWORD });
+  t.after(async () => {
+    sessions.close();
+    await server.close();
+  });
+  const use = (work) => sessions.use({ what: 'use', deadlineMs: 60_000 }, work);
+  const isSetup = (sql) => sql.startsWith('SET SESSION');
+  await sessions.warm(60_000);
+  const before = queryObjects(Connection);
+  for (let round = 1; round <= 20; round += 1) {
+    // The second use starts a login, but gets the connection of the first, and closes it.
+    const returns = use(async () => {});
+    const closes = use(async () => {
+      await until('the login', () => server.said.filter(isSetup).length > round);
+      throw new Error('close it');
+    });
+    await Promise.all([returns, assert.rejects(closes, /close it/)]);
+  }
+  await until('the old connections are freed', () => queryObjects(Connection) <= before + 2);
 });

@@ -101,6 +101,7 @@ export class ByteConnection {
       queryFormat: (sql) => sql,
       typeCast: false,
       rowsAsArray: true,
+      maxPreparedStatements: 1,
     });
     const session = new ByteConnection(connection, socket, signal);
     try {

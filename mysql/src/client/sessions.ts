@@ -1,9 +1,6 @@
-import mysql, {
-  type Connection,
-  type QueryResult,
-  type ResultSetHeader,
-  type RowDataPacket,
-} from 'mysql2/promise';
+import { once } from 'node:events';
+import mysql from 'mysql2';
+import type { Connection, QueryResult, ResultSetHeader, RowDataPacket } from 'mysql2/promise';
 import { MysqlStatementError, MysqlUnreachableError } from './errors.ts';
 
 /**
@@ -221,7 +218,9 @@ export class Sessions {
   }
 
   async #dial(connectTimeout: number): Promise<Connection> {
-    const connection = await mysql.createConnection({
+    // The `createConnection` of the promise API keeps its caller's stack for as long as the connection
+    // exists. That can refer to another connection, and so closed ones would form a chain in memory.
+    const driver = mysql.createConnection({
       ...(this.#needsTls && { ssl: LOOPBACK_TLS }),
       ...this.#target,
       connectTimeout,
@@ -231,10 +230,14 @@ export class Sessions {
       enableKeepAlive: false,
       // Capturing a stack trace for each statement would slow down a promotion.
       trace: false,
+      // Nothing is prepared, and the default cache takes 0.5 MB even while it is empty.
+      maxPreparedStatements: 1,
     });
+    const connection = driver.promise();
     // A connection that breaks while idle reports it here; without a listener it would end the
     // agent.
     connection.on('error', () => this.#destroy(connection));
+    await once(driver, 'connect');
     this.#all.add(connection);
     try {
       await connection.query(this.#setup);
