@@ -18,7 +18,8 @@ const KEY_ONLY = 2;
 const HEADER = 25;
 
 export function encodeProposal(key: ProposalKey, payload: Uint8Array): Uint8Array {
-  const out = Buffer.allocUnsafe(HEADER + payload.length);
+  // A slice of Node's shared pool would keep the whole pool for as long as the entry is in the log.
+  const out = Buffer.allocUnsafeSlow(HEADER + payload.length);
   out.writeUInt8(VERSION, 0);
   out.writeDoubleBE(key.proposer, 1);
   out.writeDoubleBE(key.session, 9);

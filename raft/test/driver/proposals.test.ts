@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AmbiguousError } from '@radondb/raft';
+import { encodeProposal } from '#src/driver/proposal';
 import { Proposals } from '#src/driver/proposals';
 import { FakeClock } from './fake-clock.ts';
 
@@ -15,6 +16,11 @@ function aProposal(sentTo: { readonly leader: number; readonly term: number }) {
 
 const ambiguous = (error: unknown): boolean =>
   error instanceof AmbiguousError && error.reason === 'leader-lost';
+
+it('the entry of a proposal keeps only its own bytes in memory', () => {
+  const data = encodeProposal({ proposer: SELF, session: 1, sequence: 1 }, Uint8Array.of(7));
+  assert.equal(data.buffer.byteLength, data.length);
+});
 
 describe('a proposal whose leader is lost', () => {
   it('is ambiguous when this node does not have it', async () => {
