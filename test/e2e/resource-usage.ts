@@ -1,9 +1,10 @@
 /** What the long-lived processes of the operator and of a cluster use, and whether it levels off. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { ROLE_LABEL } from '@radondb/api';
 import { scrape } from '../support/monitoring/exposition.ts';
 
-/** By `OWNER MEASURE`, such as `shop-0/mysqld memoryMiB`. */
+/** By `OWNER MEASURE`, such as `shop-0/node memoryMiB`. */
 export type Usage = Record<string, number>;
 
 /** The growth that counts as none: the larger of this amount and 2%. */
@@ -37,19 +38,24 @@ export async function usageOfPod(pod): Promise<Usage> {
   const { name, labels } = pod.metadata;
   const isMember = labels['radondb.com/cluster'] !== undefined;
   const port = pod.metadata.namespace === 'shop' ? 9104 : 8080;
-  const parts = {
-    [name]: { series: (await scrape(`http://${pod.status.podIP}:${port}/metrics`)).size },
-  };
+  const metrics = await scrape(`http://${pod.status.podIP}:${port}/metrics`);
+  const parts = { [name]: { series: metrics.size } };
   for (const { pid, program } of processesIn(pod)) {
     const status = read(`/proc/${pid}/status`);
     // A worker of the agent ends with each switchover.
     if (program === 'node' && !/^NSpid:.*\s1$/m.test(status)) continue;
-    parts[`${name}/${program}`] = {
+    // A replica has appliers and a primary has sessions, so each role is compared with itself.
+    const owner = `${name}/${program}${program === 'mysqld' ? `/${labels[ROLE_LABEL]}` : ''}`;
+    parts[owner] = {
       memoryMiB: Number(/RssAnon:\s*(\d+)/.exec(status)[1]) / 1024,
       threads: Number(/Threads:\s*(\d+)/.exec(status)[1]),
       openFiles: readdirSync(`/proc/${pid}/fd`).length,
     };
     if (!isMember || program !== 'mysqld') continue;
+    // The buffer pool has a fixed size, but takes its memory only as the data grows.
+    const pool = metrics.get('mysql_global_status_innodb_buffer_pool_bytes_data') / 2 ** 20;
+    if (Number.isNaN(pool)) throw new Error(`${name} does not report its buffer pool`);
+    parts[owner].memoryMiB -= pool;
     parts[`${name}/volume`] = filesBelow(`/proc/${pid}/root/var/lib/radondb`);
     parts[`${name}/tmp`] = filesBelow(`/proc/${pid}/root/tmp`);
   }

@@ -77,14 +77,16 @@ await runOnNodes({ nodes: 1, withinMs: (minutes + 20) * 60_000 }, async (shop) =
   const [beganMs, backups] = [Date.now(), new Set()];
   for (let minute = 1; minute <= minutes; minute += 1) {
     await sleep(Math.max(0, beganMs + minute * 60_000 - Date.now()));
-    samples.push(await measure(shop));
+    // The figures of the role that a member does not have now stay as they were.
+    samples.push({ ...samples.at(-1), ...(await measure(shop)) });
     if (values.json) appendFileSync(values.json, `${JSON.stringify(samples.at(-1))}\n`);
     for (const { metadata, status } of (await shop.get('mybk')).items) {
       if (status?.failure) say(`${metadata.name} has failed: ${JSON.stringify(status.failure)}`);
       else if (status?.completedAt) backups.add(metadata.name);
     }
     if (minute % SWITCHOVER_MINUTES !== 2) continue;
-    await shop.radondb('switchover', 'shop').catch((error) => say(error.message));
+    const next = `shop-${(Number((await shop.status()).primary.at(-1)) + 1) % 3}`;
+    await shop.radondb('switchover', 'shop', '--to', next).catch((error) => say(error.message));
     const { epoch } = await shop.status();
     say(`Minute ${minute}: ${connections} connections, epoch ${epoch}, ${backups.size} backups`);
   }
