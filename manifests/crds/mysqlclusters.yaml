@@ -613,7 +613,7 @@ spec:
                           description: "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default in new clusters: true."
                         onSlowDisk:
                           type: boolean
-                          description: "Whether to switch over when the primary's disk is far slower than those of the other voters. Default: true, or false for clusters created by 0.4.0 or earlier."
+                          description: "Whether to switch over when the primary's disk is far slower than those of the other voters. Default in new clusters: true."
                     flowControl:
                       type: object
                       description: Limits the backlog of the replicas, and thereby the failover time.
@@ -644,7 +644,7 @@ spec:
                           reason: FieldValueInvalid
                     memoryGuard:
                       type: boolean
-                      description: "Whether a member that is about to reach its memory limit closes the sessions that use the memory. Default: true, or false for clusters created by 0.4.0 or earlier."
+                      description: "Whether a member that is about to reach its memory limit closes the sessions that use the memory. Default in new clusters: true."
                     quorumLossPolicy:
                       enum:
                         - block
@@ -691,7 +691,7 @@ spec:
                               reason: FieldValueInvalid
                     waitForDDL:
                       type: boolean
-                      description: "Whether switchovers, restarts and evictions wait for a running DDL statement and for its replay. Default: true, or false for clusters created by 0.3.0 or earlier."
+                      description: "Whether switchovers, restarts and evictions wait for a running DDL statement and for its replay. Default in new clusters: true."
                     warmReplicas:
                       type: boolean
                       description: "Whether promotable replicas keep the tables that the primary has cached in their buffer pools. Default in new clusters: true."
@@ -700,7 +700,7 @@ spec:
                         - standard
                         - strict
                       type: string
-                      description: "standard: an acknowledged write survives the loss of any minority of members, and a power loss of all if the disk of the last primary is intact. strict: replicas sync the relay log before they acknowledge, so any majority of the disks is enough, but commits take longer. Default: strict, or standard for clusters created by 0.3.0 or earlier."
+                      description: "standard: an acknowledged write survives the loss of any minority of members, and a power loss of all if the disk of the last primary is intact. strict: replicas sync the relay log before they acknowledge, so any majority of the disks is enough, but commits take longer. Default in new clusters: strict."
                 primary:
                   type: object
                   description: Where the primary should run. These preferences never cost an acknowledged write or prevent a failover.
@@ -1354,17 +1354,17 @@ spec:
                           type: integer
                           minimum: 0
                           maximum: 500
-                          description: "How long a new proxy pod must be ready before an update stops an old one. Default: 0, or 180 with type LoadBalancer in clusters created by 0.4.0 or later."
+                          description: "How long a new proxy pod must be ready before an update stops an old one. Default in new clusters: 0, or 180 with type LoadBalancer."
                         shutdownDelaySeconds:
                           type: integer
                           minimum: 5
                           maximum: 500
-                          description: "How long a deleted proxy pod keeps serving before it closes its sessions. Default: 5, or 90 with type LoadBalancer in clusters created by 0.4.0 or later."
+                          description: "How long a deleted proxy pod keeps serving before it closes its sessions. Default in new clusters: 5, or 90 with type LoadBalancer."
                         tolerationSeconds:
                           type: integer
                           minimum: 0
                           maximum: 500
-                          description: "How long a proxy pod stays on a node that is unreachable or not ready before it is replaced. Default: 30 in clusters created by 0.4.0 or later, and otherwise as for the members."
+                          description: "How long a proxy pod stays on a node that is unreachable or not ready before it is replaced. Default in new clusters: 30."
                     binlog:
                       type: object
                       description: The Service NAME-binlog. Its fields override those of routing.service, and labels and annotations are merged.

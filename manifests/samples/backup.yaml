@@ -10,6 +10,7 @@ metadata:
 spec:
   replicas: 3
   backup:
+    # Older binary logs are deleted, also those from before a restore.
     recoveryWindow: 336h
     store:
       s3:

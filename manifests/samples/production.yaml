@@ -63,6 +63,7 @@ spec:
   #     - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } }
   # Full backups and a continuous binlog archive (docs/guides/backup.md).
   backup:
+    # Older binary logs are deleted, also those from before a restore.
     recoveryWindow: 336h
     store:
       s3:

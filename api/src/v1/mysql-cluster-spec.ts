@@ -81,7 +81,7 @@ const failoverSchema = Type.Object(
     onSlowDisk: Type.Optional(
       Type.Boolean({
         description:
-          "Whether to switch over when the primary's disk is far slower than those of the other voters. Default: true, or false for clusters created by 0.4.0 or earlier.",
+          "Whether to switch over when the primary's disk is far slower than those of the other voters. Default in new clusters: true.",
       }),
     ),
   },
@@ -149,7 +149,7 @@ const haSchema = Type.Object(
     memoryGuard: Type.Optional(
       Type.Boolean({
         description:
-          'Whether a member that is about to reach its memory limit closes the sessions that use the memory. Default: true, or false for clusters created by 0.4.0 or earlier.',
+          'Whether a member that is about to reach its memory limit closes the sessions that use the memory. Default in new clusters: true.',
       }),
     ),
     quorumLossPolicy: Type.Optional(quorumLossPolicySchema),
@@ -159,7 +159,7 @@ const haSchema = Type.Object(
     waitForDDL: Type.Optional(
       Type.Boolean({
         description:
-          'Whether switchovers, restarts and evictions wait for a running DDL statement and for its replay. Default: true, or false for clusters created by 0.3.0 or earlier.',
+          'Whether switchovers, restarts and evictions wait for a running DDL statement and for its replay. Default in new clusters: true.',
       }),
     ),
     warmReplicas: Type.Optional(
@@ -174,7 +174,7 @@ const haSchema = Type.Object(
         description:
           'standard: an acknowledged write survives the loss of any minority of members, and a power loss of all ' +
           'if the disk of the last primary is intact. strict: replicas sync the relay log before they acknowledge, so any majority of the disks is enough, but commits take longer. ' +
-          'Default: strict, or standard for clusters created by 0.3.0 or earlier.',
+          'Default in new clusters: strict.',
       }),
     ),
   },

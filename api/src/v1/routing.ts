@@ -91,15 +91,15 @@ const proxySchema = Type.Object(
     ),
     minReadySeconds: proxySeconds(
       0,
-      'How long a new proxy pod must be ready before an update stops an old one. Default: 0, or 180 with type LoadBalancer in clusters created by 0.4.0 or later.',
+      'How long a new proxy pod must be ready before an update stops an old one. Default in new clusters: 0, or 180 with type LoadBalancer.',
     ),
     shutdownDelaySeconds: proxySeconds(
       5,
-      'How long a deleted proxy pod keeps serving before it closes its sessions. Default: 5, or 90 with type LoadBalancer in clusters created by 0.4.0 or later.',
+      'How long a deleted proxy pod keeps serving before it closes its sessions. Default in new clusters: 5, or 90 with type LoadBalancer.',
     ),
     tolerationSeconds: proxySeconds(
       0,
-      'How long a proxy pod stays on a node that is unreachable or not ready before it is replaced. Default: 30 in clusters created by 0.4.0 or later, and otherwise as for the members.',
+      'How long a proxy pod stays on a node that is unreachable or not ready before it is replaced. Default in new clusters: 30.',
     ),
   },
   {

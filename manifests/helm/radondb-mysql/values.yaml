@@ -6,7 +6,7 @@ images:
   operator: { repository: registry.invalid/mysql-operator, tag: "", digest: "", pullPolicy: "" }
   # Pods copy their agent from this image. A new image takes effect at each cluster's next restart.
   agent: { repository: registry.invalid/mysql-agent, tag: "", digest: "" }
-  # Default MySQL images. Each new cluster pins its image, so a change here affects no existing one.
+  # Default MySQL images. An existing cluster keeps its image, unless it has spec.maintenance.autoUpdate.
   mysql:
     "8.4": docker.io/library/mysql:8.4.13.1
     "9.7": docker.io/library/mysql:9.7.4.1

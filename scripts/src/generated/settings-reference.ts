@@ -22,9 +22,9 @@ Any other change causes a rolling restart.
 
 ${list(Object.keys(dynamic))}
 
-## Applied online by the agents of 0.5.0 and later
+## Applied online by current agents
 
-A member with an older agent needs a restart for these.
+A member with an [older agent](../upgrade-notes.md) needs a restart for these.
 
 ${list(Object.keys(restart))}
 

@@ -256,7 +256,8 @@ describe('the applications of the guide', { skip }, () => {
     const time = new Date().toISOString();
     await wordpress.deleteOldest(2);
     assert.doesNotMatch(await wordpress.page('/?s=Grüße'), /Grüße 🐬/);
-    const [find, restore, confirm] = blocks('WordPress', 'sh')[0]
+    const [find, restore, confirm] = blocks('WordPress', 'sh')
+      .join('')
       .trim()
       .split('\n')
       .map((line) => line.split(' ').slice(1));
