@@ -53,6 +53,12 @@ test('the report follows the primary across a failover, and marks the gap', () =
   assert.equal(report(histories, { maxSteps: 3 }).stepSeconds, 300);
 });
 
+test('the longest call is not shorter than the average, although no sample saw its end', () => {
+  const statements = [use('join', 1, 41_700, { activeMs: 40_000, longestMs: 40_000 })];
+  const [row] = report([{ member: 'a', entries: minutes(0, 1, { statements }) }]).statements;
+  assert.deepEqual([row.averageMs, row.longestMs], [41_700, 41_700]);
+});
+
 test('new, slower and more frequent statements stand out, although less was recorded before', () => {
   const usual = [use('same', 100, 100), use('slow', 100, 100), use('often', 100, 100)];
   const changed = [use('same', 110, 120), use('slow', 100, 9_000), use('often', 900, 900)];

@@ -273,11 +273,13 @@ function statementsOf(
   return top.map((use) => {
     const { key, schema, text } = use.statement;
     const old = earlier.get(key);
+    const figures = figuresOf(use, total);
     return {
       schema: schema || null,
       statement: text,
-      ...figuresOf(use, total),
-      longestMs: use.longestMs,
+      ...figures,
+      // A sample rarely sees the end of a call.
+      longestMs: Math.max(use.longestMs, figures.averageMs ?? 0),
       firstAt: timeOf(times.get(key)?.firstMs ?? total.atMs),
       peakAt: timeOf(times.get(key)?.peakMs ?? total.atMs),
       before: old === undefined ? null : figuresOf(old, before),
