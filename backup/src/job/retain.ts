@@ -65,7 +65,7 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
     maxReadBytes = Infinity,
     isCopy = false,
   } = upkeep;
-  job.report({ phase: 'Deleting', message: 'Applying the retention policy' });
+  job.report({ phase: 'Deleting', message: 'Deleting expired backups' });
   const deleted = new Set(before?.deleted);
   const errors: unknown[] = [];
   const attempt: Attempt = async (step) => {
