@@ -13,6 +13,7 @@ import {
   startWorkload,
 } from '../../../support/site-workload.ts';
 import { TwoSites } from '../../../support/two-sites.ts';
+import { eventually } from '../../../support/wait.ts';
 
 const found = await findRealMysqld();
 const setting = (name: string, usual: number) => Number(process.env[`SITES_${name}`] ?? usual);
@@ -43,11 +44,17 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
     }
   }
 
-  async function cutLink(afterMs = 0) {
-    await sleep(afterMs);
+  async function cutLink() {
     sites.cutLink();
     await sleep(2_500);
     sites.mendLink();
+  }
+
+  /** Any earlier, and the command would refuse to begin. */
+  async function cutLinkOnceSwitching({ active, standby } = sites) {
+    const hasBegun = async () => (await active.cluster()).spec.sites.active === standby.name;
+    await eventually('the switch has begun', hasBegun, { withinMs: 90_000, everyMs: 50 });
+    await cutLink();
   }
 
   const kill = (pid: number | undefined) => void process.kill(pid!, 'SIGKILL');
@@ -88,7 +95,7 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
       await Promise.all([sites.active.whole(), sites.standby.whole()]);
       say(`switch ${switches}: ${await workload.stallOf(() => sites.switch())} ms without writes`);
     }
-    await Promise.all([sites.switch(), cutLink(1_000)]);
+    await Promise.all([sites.switch(), cutLinkOnceSwitching()]);
     await workload.writes();
     t.diagnostic(`${workload.acknowledged().length} acknowledged writes`);
     await assertNothingLost(sites, workload);
