@@ -8,7 +8,7 @@ import { aMysql, PASSWORD, USER } from '../../proxy/test/fake-mysql.ts';
 import { until } from '../../proxy/test/fakes.ts';
 import { Sessions } from '../src/client/sessions.ts';
 
-test('a pending statement fails immediately when mysqld exits', async (t) => {
+async function aPool(t) {
   const server = await aMysql('one');
   const { host, port } = server.target;
   const sessions = new Sessions({ host, port, user: USER, password: PASSWORD });
@@ -16,6 +16,11 @@ test('a pending statement fails immediately when mysqld exits', async (t) => {
     sessions.close();
     await server.close();
   });
+  return { server, sessions };
+}
+
+test('a pending statement fails immediately when mysqld exits', async (t) => {
+  const { server, sessions } = await aPool(t);
   const use = { what: 'wait', deadlineMs: 3_600_000 };
   const hangs = sessions.use(use, async (session) => await session.execute('HANG'));
   const isRejected = assert.rejects(hangs, { code: 'MYSQL_UNREACHABLE' });
@@ -76,13 +81,7 @@ test('concurrent uses share the open connection while logins are blocked', async
 });
 
 test('a connection does not keep the closed ones in memory', async (t) => {
-  const server = await aMysql('one');
-  const { host, port } = server.target;
-  const sessions = new Sessions({ host, port, user: USER, password: PASSWORD });
-  t.after(async () => {
-    sessions.close();
-    await server.close();
-  });
+  const { server, sessions } = await aPool(t);
   const use = (work) => sessions.use({ what: 'use', deadlineMs: 60_000 }, work);
   const isSetup = (sql) => sql.startsWith('SET SESSION');
   await sessions.warm(60_000);
