@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
-import { queryObjects } from 'node:v8';
-import { Connection } from 'mysql2';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { aMysql, PASSWORD, USER } from '../../proxy/test/fake-mysql.ts';
 import { until } from '../../proxy/test/fakes.ts';
 import { Sessions } from '../src/client/sessions.ts';
@@ -84,8 +85,13 @@ test('a connection does not keep the closed ones in memory', async (t) => {
   const { server, sessions } = await aPool(t);
   const use = (work) => sessions.use({ what: 'use', deadlineMs: 60_000 }, work);
   const isSetup = (sql) => sql.startsWith('SET SESSION');
+  const isOpen = (socket) => socket.deref()?.closed === false;
+  // A connection refers to its socket, so a socket that is freed shows that its connection is too.
+  const sockets = [];
+  const onSocket = ({ socket }) => sockets.push(new WeakRef(socket));
+  subscribe('net.client.socket', onSocket);
+  t.after(() => unsubscribe('net.client.socket', onSocket));
   await sessions.warm(60_000);
-  const before = queryObjects(Connection);
   for (let round = 1; round <= 20; round += 1) {
     // The second use starts a login, but gets the connection of the first, and closes it.
     const returns = use(async () => {});
@@ -95,5 +101,12 @@ test('a connection does not keep the closed ones in memory', async (t) => {
     });
     await Promise.all([returns, assert.rejects(closes, /close it/)]);
   }
-  await until('the old connections are freed', () => queryObjects(Connection) <= before + 2);
+  assert.ok(sockets.length > 20);
+  await until('they are closed', () => sockets.filter(isOpen).length <= 3);
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc');
+  await until('they are freed', () => {
+    collectGarbage();
+    return sockets.filter((socket) => socket.deref()).length <= 3;
+  });
 });
