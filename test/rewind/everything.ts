@@ -46,10 +46,10 @@ export async function everythingOf(connection: Connection): Promise<readonly str
     'trigger',
     `SELECT TRIGGER_SCHEMA, TRIGGER_NAME, ACTION_STATEMENT FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA NOT IN ${SYSTEM}`,
   );
-  // Each start creates radondb_verify again, with a new salt.
+  // Each start sets the passwords of the internal accounts again, with a new salt.
   await note(
     'account',
-    "SELECT User, Host, authentication_string, Select_priv FROM mysql.user WHERE User NOT IN ('radondb_verify', 'radondb_probe', 'radondb_binlog', 'radondb_applier', 'radondb_restore')",
+    "SELECT User, Host, IF(LEFT(User, 8) = 'radondb_', '', authentication_string), Select_priv FROM mysql.user",
   );
   await note('grant', 'SELECT User, Host, Db, Select_priv FROM mysql.db');
   await note('prepared', 'XA RECOVER CONVERT XID');
