@@ -22,7 +22,7 @@ describe('the internal passwords', { skip: 'reason' in found && found.reason }, 
     const commands = await demo.eventually(
       'advice',
       async () =>
-        /demo-internal .* run: (radondb [\w &-]+\w)/.exec(
+        /demo-internal .* run: (radondb [\w &/-]+\w)/.exec(
           (await demo.inProcess('status')).out,
         )?.[1],
       WITHIN_MS,
