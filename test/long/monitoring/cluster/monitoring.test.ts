@@ -80,9 +80,9 @@ describe('a monitored cluster', { skip }, () => {
       .flatMap(({ expr }) => expr.match(/\b(mysql|radondb)_\w+/g) ?? [])
       // This is a label.
       .filter((it) => it !== 'mysql_cluster');
-    // This cluster has no finding and no second site, and a local webhook serves no metrics.
+    // This cluster has no finding and no second site, and only its members are scraped.
     // Only a delayed reader exports its excess lag, which delayed-reader-lag.test.ts checks.
-    const absent = /_(finding|site_|webhook_|excess_lag_)/;
+    const absent = /_(finding|site_|link_|webhook_|automation_|excess_lag_)/;
     const missing = read.filter((it) => !exported.includes(it) && !absent.test(it));
     assert.deepEqual(missing, []);
     assert.deepEqual(stack.received, []);
