@@ -99,7 +99,7 @@ describe('radondb undo after larger accidents', { skip: 'reason' in found && fou
     );
     t.diagnostic(refusal + err + out);
     assert.equal(code, 0, err);
-    assert.match(err, /Using the scratch cluster/);
+    assert.equal(err.match(/Restored up to/g).length, 1, 'both schemas come from one restore');
     const number = gtid.split(':').at(-1);
     assert.equal(
       await demo.sql(`TABLE app_before_${number}.person`),
