@@ -4,6 +4,7 @@
  * first part runs. Run by long/copies/cluster/copies-pods.test.ts.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +25,8 @@ import { eventually } from '../support/wait.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { backUpNamespace, restorePods } from './namespace-copy.ts';
 
-const SAMPLE = new URL('../../manifests/samples/production.yaml', import.meta.url);
+const ROOT = join(import.meta.dirname, '../..');
+const SAMPLE = 'manifests/samples/production.yaml';
 const [revision] = process.argv.slice(2);
 const say = (text) =>
   process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
@@ -79,7 +81,11 @@ async function sql(mysql, text, secret = `${mysql.name}-credentials`) {
 }
 
 async function createProduction() {
-  const objects = parseAllDocuments(readFileSync(SAMPLE, 'utf8')).map((it) => it.toJS());
+  // An earlier operator rejects the newer fields of today's sample.
+  const sample = revision
+    ? execFileSync('git', ['show', `${revision}:${SAMPLE}`], { cwd: ROOT })
+    : readFileSync(join(ROOT, SAMPLE));
+  const objects = parseAllDocuments(String(sample)).map((it) => it.toJS());
   const { spec } = objects[0];
   spec.backup.store.s3 = { ...minio.settings.s3, credentialsSecret: 'shop-s3' };
   // Two such clusters must fit on nodes with two processors.
