@@ -151,6 +151,8 @@ async function restore(backup, mysql) {
         assert.equal(namespace, mysql.namespace, `${key} of the Secret ${metadata.name}`);
   await condition(mysql, 'ProxyReady');
   await sql(mysql, 'CREATE TABLE shop.only_in_copy (n INT PRIMARY KEY)', 'shop-mysql');
+  for (const step of ['resume', 'status'])
+    await ok(nodes, ['rollout', step, 'deploy/shop-proxy', '-n', mysql.namespace], 300_000);
   const present = new Set((await sql(mysql, 'SELECT n FROM app.steady')).map(({ n }) => n));
   assert.deepEqual(
     backup.rows.filter((n) => !present.has(n)),

@@ -77,6 +77,8 @@ function restored(original, namespace, bound) {
   for (const subject of subjects) subject.namespace = namespace;
   if (kind === 'PersistentVolumeClaim') spec.volumeName = bound.get(name);
   if (kind === 'Pod') delete spec.nodeName;
+  // The copied proxy pods serve until the caller resumes the rollout, which can take minutes.
+  if (kind === 'Deployment') spec.paused = true;
   if (kind === 'Service' && spec.clusterIP !== 'None') {
     delete spec.clusterIP;
     delete spec.clusterIPs;
