@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { listenHostOf } from '@radondb/api';
 import { ConfigError, loggedError } from '@radondb/runtime';
 import { pino } from 'pino';
+import { podNamespace } from './pod-namespace.ts';
 import { type ProxySettings, serve } from './serve.ts';
 
 function readSettings(): ProxySettings {
@@ -11,7 +12,9 @@ function readSettings(): ProxySettings {
     options: { cluster: text, namespace: text, mounts: text, host: text },
   });
   const { cluster, namespace, mounts, host = listenHostOf(process.env) } = values;
-  if (cluster && namespace && mounts) return { cluster, namespace, mounts, host };
+  // The arguments of a copied pod name the original's namespace, but its members are in its own.
+  if (cluster && namespace && mounts)
+    return { cluster, namespace: podNamespace() ?? namespace, mounts, host };
   throw new ConfigError(
     'usage: proxy.mjs --cluster=NAME --namespace=NAME --mounts=DIRECTORY [--host=ADDRESS]',
   );
