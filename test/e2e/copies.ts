@@ -150,9 +150,15 @@ async function restore(backup, mysql) {
       for (const [, namespace] of atob(value).matchAll(/\.(\w+)\.svc/g))
         assert.equal(namespace, mysql.namespace, `${key} of the Secret ${metadata.name}`);
   await condition(mysql, 'ProxyReady');
-  await sql(mysql, 'CREATE TABLE shop.only_in_copy (n INT PRIMARY KEY)', 'shop-mysql');
+  // A copied proxy pod of 0.4.0 refuses TLS clients, as the upgrade notes say.
+  if (revision === undefined) await sql(mysql, 'SELECT 1', 'shop-mysql');
   for (const step of ['resume', 'status'])
     await ok(nodes, ['rollout', step, 'deploy/shop-proxy', '-n', mysql.namespace], 300_000);
+  await until('the copied proxy pods are gone', async () => {
+    const { items } = await get(mysql, 'pods', '-l', 'app.kubernetes.io/name=mysql-proxy');
+    return items.length === proxies.length;
+  });
+  await sql(mysql, 'CREATE TABLE shop.only_in_copy (n INT PRIMARY KEY)', 'shop-mysql');
   const present = new Set((await sql(mysql, 'SELECT n FROM app.steady')).map(({ n }) => n));
   assert.deepEqual(
     backup.rows.filter((n) => !present.has(n)),
