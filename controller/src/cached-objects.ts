@@ -11,6 +11,7 @@ import * as resources from '@radondb/kube/resources';
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { awaitsFiles, RESTORE_HELPER } from './kinds/cluster/copy/restoring-pods.ts';
 import { isPodReady } from './kinds/cluster/pod-facts.ts';
+import { proxyContainersOf } from './kinds/cluster/proxy/facts.ts';
 import { LAST_APPLIED } from './kinds/cluster/resources/metadata.ts';
 import { MYSQL_CONTAINER } from './kinds/cluster/resources/pod-template.ts';
 import { whyUnscheduled } from './kinds/cluster/storage/state.ts';
@@ -60,7 +61,7 @@ function pod(object: KubeObject): KubeObject {
         { name: INSTALLER, image },
         ...(awaitsFiles(object) ? [{ name: RESTORE_HELPER }] : []),
       ],
-      containers: [{ name: MYSQL_CONTAINER, image: imageIn(object) }],
+      containers: [{ name: MYSQL_CONTAINER, image: imageIn(object) }, ...proxyContainersOf(object)],
     },
     status: {
       podIP,

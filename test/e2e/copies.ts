@@ -144,16 +144,24 @@ async function restore(backup, mysql) {
   say(
     `the copy opened ${((performance.now() - began) / 1_000).toFixed(0)} s after its pods were restored`,
   );
+  // A copied proxy pod of 0.4.0 refuses TLS clients, as the upgrade notes say.
+  if (revision === undefined) {
+    await condition(mysql, 'ProxyReady');
+    await sql(mysql, 'SELECT 1', 'shop-mysql');
+  } else
+    await until('ProxyReady names the copied pods', async () =>
+      (await statusOf(mysql)).conditions.some(
+        (it) => it.type === 'ProxyReady' && it.status === 'False' && /were copied/.test(it.message),
+      ),
+    );
+  await ok(nodes, ['rollout', 'resume', 'deploy/shop-proxy', '-n', mysql.namespace]);
+  await condition(mysql, 'ProxyReady');
   for (const kind of ['myc', 'myu', 'myd']) await condition(mysql, 'Ready', 'True', kind);
   for (const { metadata, data } of (await get(mysql, 'secrets')).items)
     for (const [key, value] of Object.entries(data))
       for (const [, namespace] of atob(value).matchAll(/\.(\w+)\.svc/g))
         assert.equal(namespace, mysql.namespace, `${key} of the Secret ${metadata.name}`);
-  await condition(mysql, 'ProxyReady');
-  // A copied proxy pod of 0.4.0 refuses TLS clients, as the upgrade notes say.
-  if (revision === undefined) await sql(mysql, 'SELECT 1', 'shop-mysql');
-  for (const step of ['resume', 'status'])
-    await ok(nodes, ['rollout', step, 'deploy/shop-proxy', '-n', mysql.namespace], 300_000);
+  await ok(nodes, ['rollout', 'status', 'deploy/shop-proxy', '-n', mysql.namespace], 300_000);
   await until('the copied proxy pods are gone', async () => {
     const { items } = await get(mysql, 'pods', '-l', 'app.kubernetes.io/name=mysql-proxy');
     return items.length === proxies.length;

@@ -110,6 +110,37 @@ test('a new cluster names it from the start, and is not Ready without it', async
   );
 });
 
+test('does not count copied pods of another image, which can refuse TLS clients', async () => {
+  const world = await aProxiedCluster();
+  const { spec } = deployed(world).template;
+  const copy = (name, image) => {
+    const [container] = spec.containers;
+    const command = container.command.map((it) => it.replace(/^(--namespace=).*/, '$1original'));
+    const containers = [{ ...container, command, ...(image && { image }) }];
+    world.put(PODS, { ...world.get(PODS, name), spec: { ...spec, containers } });
+  };
+  for (const name of ['a', 'b']) copy(name);
+  assert.equal(await run(world), 'True ProxyAvailable');
+  for (const name of ['a', 'b']) copy(name, 'example.com/agent:0.4.0');
+  assert.deepEqual(
+    [await run(world), ready(world)],
+    ['False ProxyUnavailable', 'False ProxyUnavailable'],
+  );
+  // The Service still sends clients to the last copied pod.
+  const copies = world.proxies;
+  startPods(world, 'c', 'd');
+  world.proxies.push(...copies);
+  world.put(PODS, { ...world.get(PODS, 'a'), spec });
+  assert.deepEqual(
+    [await run(world), ready(world)],
+    ['False ProxyDegraded', 'True AllMembersReady'],
+  );
+  const { message } = world.cluster.status.conditions.find(({ type }) => type === 'ProxyReady');
+  assert.match(message, /refuse TLS clients.*: b\. .*kubectl rollout status deploy\/demo-proxy/);
+  world.put(PODS, { ...world.get(PODS, 'b'), spec });
+  assert.equal(await run(world), 'True ProxyAvailable');
+});
+
 test('old RBAC rules matter only to a cluster with the field', async () => {
   const world = await aRunningCluster();
   assert.ok(!world.reads.some((it) => it.startsWith('Deployment')));

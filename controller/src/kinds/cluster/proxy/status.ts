@@ -13,7 +13,7 @@ import { servedCertificate } from '../../../certificates/server-step.ts';
 import type { Observation } from '../observation.ts';
 import { storedStatus } from '../status/part.ts';
 import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../status/reasons.ts';
-import { oldAgents, proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
+import { oldAgents, outdatedCopies, proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
 
 export interface ProxyStatus {
   /** `status.endpoints.proxy` */
@@ -35,7 +35,7 @@ export function proxyStatus(
   const { name, namespace = 'default' } = observation.cluster.metadata;
   const host = `${proxyName(name)}.${namespace}.svc`;
   const hasService = proxyServiceOf(observation) !== undefined;
-  const ready = hasService ? readyProxies(observation) : 0;
+  const ready = hasService ? readyProxies(observation) - outdatedCopies(observation).length : 0;
   const obstacle = obstacleOf(observation, host);
   // An outage does not change the Secrets back, since that restarts some applications.
   const isNamed =
@@ -73,7 +73,9 @@ function obstacleOf(observation: Observation, host: string): Cause | null {
   return { reason: R.certificateNameMissing, message };
 }
 
-function podsOf({ cluster, proxy }: Observation, ready: number, wanted: number): Cause {
+function podsOf(observation: Observation, ready: number, wanted: number): Cause {
+  const { cluster, proxy } = observation;
+  const { name, namespace = 'default' } = cluster.metadata;
   if (wanted === 0)
     return { reason: R.hibernated, message: 'The proxy is stopped while spec.replicas is 0.' };
   const count = `${Math.min(ready, wanted)} of ${wanted} proxy pods are ready.`;
@@ -85,10 +87,16 @@ function podsOf({ cluster, proxy }: Observation, ready: number, wanted: number):
     .findLast(
       ({ type, reason }) => type === 'ReplicaFailure' || reason === 'ProgressDeadlineExceeded',
     );
-  if (ready >= wanted && failure === undefined) return { reason: R.proxyAvailable, message: count };
-  const hint = failure
-    ? `The Deployment reports: ${String(failure['message']).slice(0, 500)}`
-    : `See the events of the cluster, and kubectl describe pods -l ${PROXY_OF_LABEL}=${cluster.metadata.name}.`;
+  const copies = outdatedCopies(observation);
+  const hints = [
+    copies.length > 0 &&
+      `These pods were copied from another namespace and can refuse TLS clients until they are replaced: ${copies.join(', ')}. See kubectl rollout status deploy/${proxyName(name)} -n ${namespace}.`,
+    failure && `The Deployment reports: ${String(failure['message']).slice(0, 500)}`,
+  ].filter(Boolean);
+  if (ready >= wanted && hints.length === 0) return { reason: R.proxyAvailable, message: count };
+  const hint =
+    hints.join(' ') ||
+    `See the events of the cluster, and kubectl describe pods -l ${PROXY_OF_LABEL}=${name}.`;
   return {
     reason: ready === 0 ? R.proxyUnavailable : R.proxyDegraded,
     message: `${count} ${hint}`,

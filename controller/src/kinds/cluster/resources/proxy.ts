@@ -42,6 +42,7 @@ export interface ProxyModel
   readonly replicas: number;
 }
 
+export const PROXY_CONTAINER = 'proxy';
 const MOUNTS = '/etc/radondb';
 const TOPOLOGIES = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'];
 const REQUESTS = { cpu: '100m', memory: '128Mi' };
@@ -159,7 +160,7 @@ function podSpec(model: ProxyModel) {
   ];
   const resources = resourcesOf({ requests: {}, limits: {}, ...model.routing.proxy?.resources });
   const container = {
-    name: 'proxy',
+    name: PROXY_CONTAINER,
     image: model.image,
     command: [
       `${PAYLOAD}/node`,
