@@ -88,7 +88,7 @@ function startSubject(program: string): ChildProcess {
       // As its manifest has them.
       MALLOC_ARENA_MAX: '2',
       NODE_OPTIONS:
-        process.env['BENCH_NODE_OPTIONS'] ?? '--max-old-space-size=48 --max-semi-space-size=2',
+        process.env['BENCH_NODE_OPTIONS'] ?? '--max-old-space-size=64 --max-semi-space-size=2',
     },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

@@ -52,7 +52,7 @@ spec:
             - name: RADONDB_MYSQL_IMAGES
               value: 8.4=docker.io/library/mysql:8.4.13.1,9.7=docker.io/library/mysql:9.7.4.1
             - name: NODE_OPTIONS
-              value: --max-old-space-size=48 --max-semi-space-size=2
+              value: --max-old-space-size=64 --max-semi-space-size=2
             - name: MALLOC_ARENA_MAX
               value: "2"
           ports:
@@ -84,7 +84,7 @@ spec:
               cpu: 50m
               memory: 96Mi
             limits:
-              memory: 192Mi
+              memory: 224Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -41,7 +41,7 @@ webhook:
   logLevel: ""
   resources:
     requests: { cpu: 50m, memory: 96Mi }
-    limits: { memory: 192Mi }
+    limits: { memory: 224Mi }
   nodeSelector: {}
   affinity: {}
   tolerations: []

@@ -5,16 +5,18 @@ import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { text as textOf } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import '../../../scripts/src/testing/seed-properties.ts';
 import { fileURLToPath } from 'node:url';
 import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
+import { bundleProgram } from '../../../tools/src/bundle/bundle.ts';
 import { hasMoreValues } from '../../src/http/body-bounds.ts';
 import { aReview } from '../builders.ts';
 import { fc } from '../fast-check.ts';
 import { aSecret, call, review, type TestWebhook } from '../running.ts';
 
-const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const MANIFEST = new URL('../../../manifests/base/webhook.yaml', import.meta.url);
 
 describe('the counted values of a body', () => {
@@ -55,35 +57,43 @@ describe('the process, with the memory that its manifest gives it', () => {
   let child: ChildProcess;
   let webhook: TestWebhook;
   let directory: string;
+  let options: string;
   let ended: number | string | null = null;
+
+  async function start(nodeOptions) {
+    const child = spawn(process.execPath, [join(directory, 'webhook.mjs')], {
+      env: {
+        RADONDB_WEBHOOK_HOST: '127.0.0.1',
+        RADONDB_WEBHOOK_PORT: '0',
+        RADONDB_WEBHOOK_HEALTH_PORT: '0',
+        RADONDB_WEBHOOK_CERTIFICATES: directory,
+        NODE_OPTIONS: nodeOptions,
+      },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    const errors = textOf(child.stderr);
+    for await (const line of createInterface(child.stdout)) {
+      const { port } = JSON.parse(line);
+      if (port > 0) return { child, port };
+    }
+    assert.fail(`The webhook exited at its start with ${nodeOptions}: ${await errors}`);
+  }
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'webhook-bodies-'));
     const secret = await aSecret();
     for (const key of [SECRET_KEYS.certificate, SECRET_KEYS.key])
       await writeFile(join(directory, key), secret[key] ?? '', { mode: 0o600 });
-    const options = /--max-old-space-size=\S+/.exec(await readFile(MANIFEST, 'utf8'))?.[0];
-    assert.ok(options !== undefined);
-    child = spawn(process.execPath, ['--conditions=@radondb/source', MAIN], {
-      env: {
-        PATH: process.env['PATH'],
-        RADONDB_WEBHOOK_HOST: '127.0.0.1',
-        RADONDB_WEBHOOK_PORT: '0',
-        RADONDB_WEBHOOK_HEALTH_PORT: '0',
-        RADONDB_WEBHOOK_CERTIFICATES: directory,
-        NODE_OPTIONS: options,
-      },
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
+    // The image runs the bundle. The sources need another 8 MiB to strip their types.
+    const program = { source: 'webhook/src/main.ts', file: 'webhook.mjs' };
+    await writeFile(join(directory, program.file), (await bundleProgram(ROOT, program)).code);
+    options = /--max-old-space-size=.*/.exec(await readFile(MANIFEST, 'utf8'))[0];
+    const started = await start(options);
+    const { port } = started;
+    child = started.child;
     child.once('exit', (code, signal) => {
       ended = signal ?? code;
     });
-    assert.ok(child.stdout !== null);
-    let port = 0;
-    for await (const line of createInterface(child.stdout)) {
-      port = Number(JSON.parse(line).port ?? 0);
-      if (port > 0) break;
-    }
     const ca = secret[SECRET_KEYS.authority] ?? '';
     const agent = new Agent({ keepAlive: true, maxSockets: 40, ca });
     webhook = { port, agent, ca } as unknown as TestWebhook;
@@ -92,6 +102,12 @@ describe('the process, with the memory that its manifest gives it', () => {
     webhook?.agent.destroy();
     child?.kill('SIGKILL');
     await rm(directory, { recursive: true });
+  });
+
+  // The validators grow with the schemas. As UTF-16, a body of 4 MiB and its value take 16 MiB.
+  it('starts with 16 MiB of its heap to spare', async () => {
+    const smaller = options.replace(/\d+/, (mib) => String(mib - 16));
+    (await start(smaller)).child.kill('SIGKILL');
   });
 
   it('needs no burst of memory when V8 optimizes the validator', async () => {
@@ -120,7 +136,7 @@ describe('the process, with the memory that its manifest gives it', () => {
   }
 
   it('accepts many large, valid reviews at once', async () => {
-    const annotations = { note: 'x'.repeat(3_000_000) };
+    const annotations = { note: `${'x'.repeat(4_000_000)}表` };
     const object = { metadata: { name: 'demo', annotations }, spec: {} };
     const body = JSON.stringify(aReview({ object }));
     const answers = await Promise.all(Array.from({ length: 12 }, () => call(webhook, { body })));

@@ -548,7 +548,7 @@ spec:
             - name: RADONDB_MYSQL_IMAGES
               value: {{ include "radondb-mysql.mysqlImages" . }}
             - name: NODE_OPTIONS
-              value: --max-old-space-size=48 --max-semi-space-size=2
+              value: --max-old-space-size=64 --max-semi-space-size=2
             - name: MALLOC_ARENA_MAX
               value: "2"
             {{- with .Values.webhook.logLevel }}
