@@ -195,7 +195,14 @@ test('faults of a volume', { skip }, async (t) => {
     ['makeReadOnly', 'DiskReadOnly'],
   ])
     await t.test(`an idle replica reports ${reason}, and nothing relies on it`, async () => {
-      const [, replica, other] = await healthyMembers();
+      const [primary, replica, other] = await healthyMembers();
+      // A change of the raft leader writes to every raft log, and an agent exits if that fails.
+      await demo.eventually(
+        'the primary is the raft leader',
+        async () =>
+          /^radondb_raft_leader\S* 1$/m.test(await (await get(primary, '/metrics')).text()),
+        WITHIN_MS,
+      );
       replica[fault]();
       const beganMs = Date.now();
       const { message } = await condition('Redundant', 'DiskUnhealthy');
