@@ -68,7 +68,9 @@ export async function startSlowReadCluster(cleanUps: (() => Promise<unknown>)[])
   };
   return {
     ...{ demo, box, login, status, member, metric },
-    pagesRead: (name) => metric(name, 'mysql_global_status_innodb_pages_read'),
+    // A new primary can pause mysqld while it takes over raft, and then has no metrics of mysqld.
+    pagesRead: (name) =>
+      demo.eventually('pages read', () => metric(name, 'mysql_global_status_innodb_pages_read')),
     async query(sql) {
       const connection = await connectMysql({ ...login, multipleStatements: true });
       try {
