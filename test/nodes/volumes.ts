@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { applyTo, type ControlPlane } from './control-plane.ts';
 import type { RealNode } from './node.ts';
 
-/** Of each node: enough for what a run makes and leaves. */
-const VOLUMES = 16;
+/** Per node. None is reused, and a run of all scenarios needs more than 20. */
+const VOLUMES = 40;
 
 export async function makeVolumes(
   kubectl: ControlPlane['kubectl'],
