@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { applyTo, type ControlPlane } from './control-plane.ts';
 import type { RealNode } from './node.ts';
 
-/** Per node. None is reused, and a run of all scenarios needs more than 20. */
+/** Per node. None is reused, and a run of all scenarios needs more than 16. */
 const VOLUMES = 40;
 
 export async function makeVolumes(
