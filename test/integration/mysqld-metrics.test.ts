@@ -20,6 +20,7 @@ import { skipWithout, startServer } from '../support/monitoring/programs.ts';
 import {
   eventually,
   findRealMysqld,
+  freeze,
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
@@ -184,7 +185,7 @@ describe('the metrics of mysqld', { skip }, () => {
   });
 
   it('say that mysqld is down while it hangs, and return afterwards', async () => {
-    process.kill(server.pid, 'SIGSTOP');
+    await freeze(server.pid);
     const hung = await Promise.all([ours(), ours()]).finally(() =>
       process.kill(server.pid, 'SIGCONT'),
     );

@@ -14,6 +14,7 @@ import {
   HA_TIMES,
 } from '../../agent/src/config/agent-config.ts';
 import { createMysqldServer } from '../../agent/src/mysqld/index.ts';
+import { isStoppedProcess } from '../../agent/src/mysqld/process-state.ts';
 import type { ControlledMysqld, ReplicationSource } from '../../agent/src/ports.ts';
 import { dataTemplate, templateSecret } from './mysqld-template.ts';
 import { freePorts } from './ports.ts';
@@ -37,6 +38,12 @@ export const DEADLINE_MS = 20_000;
 
 /** Asks until the answer is true. @throws at the deadline */
 export const eventually = waiting({ withinMs: DEADLINE_MS, everyMs: 10 });
+
+/** Sends SIGSTOP. The other threads of mysqld answer queries until its main thread gets a CPU. */
+export async function freeze(pid: number): Promise<void> {
+  process.kill(pid, 'SIGSTOP');
+  await eventually('mysqld is stopped', () => isStoppedProcess(pid));
+}
 
 /** One member's mysqld with everything that a test needs to reach it. */
 export interface SandboxMember {

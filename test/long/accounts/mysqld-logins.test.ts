@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { quote } from '@radondb/mysql/client';
 import { LoginCheck } from '../../../agent/src/logins/login-check.ts';
-import { eventually, findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import {
+  eventually,
+  findRealMysqld,
+  freeze,
+  openMysqldSandbox,
+} from '../../support/mysqld-sandbox.ts';
 
 const real = await findRealMysqld();
 const TLS_1_2 = "tls_version='TLSv1.2'";
@@ -130,7 +135,7 @@ describe('the login check', { skip: real.reason }, () => {
     await set(t, ['max_connections=1']);
     await assert.rejects(application(), { errno: 1040 });
     assert.equal(verdict(await check.check()), FINE);
-    process.kill(member.server.pid, 'SIGSTOP');
+    await freeze(member.server.pid);
     const [report, outcome] = await Promise.all([
       check.check(),
       check.asReplica(member.config.listen.mysql),

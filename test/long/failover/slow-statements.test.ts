@@ -13,6 +13,7 @@ import {
 import {
   DEADLINE_MS,
   eventually,
+  freeze,
   NEVER,
   type SandboxMember,
 } from '../../support/mysqld-sandbox.ts';
@@ -74,7 +75,7 @@ describe('slow statements on a replica', { skip: noInterposedSandbox }, () => {
   });
 
   it('gives up on a frozen server', async () => {
-    process.kill(replica.server.pid, 'SIGSTOP');
+    await freeze(replica.server.pid);
     try {
       assert.equal(await replica.server.sql.stopReceiver(RECEIVER_MS), false);
     } finally {

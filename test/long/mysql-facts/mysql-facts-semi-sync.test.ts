@@ -8,6 +8,7 @@ import {
   DEADLINE_MS,
   eventually,
   findRealMysqld,
+  freeze,
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
@@ -202,7 +203,7 @@ describe('the wait for acknowledgements', { skip }, () => {
       await admin.query(`SET GLOBAL rpl_semi_sync_source_wait_no_replica=${setting}`);
       const { pid } = b.server;
       assert.ok(pid !== null);
-      process.kill(pid, 'SIGSTOP');
+      await freeze(pid);
       const connection = await client();
       const sent = new Sent(connection.query(`INSERT INTO shop.t VALUES (${id})`));
       await waits();
