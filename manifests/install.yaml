@@ -9034,6 +9034,8 @@ metadata:
     app.kubernetes.io/part-of: radondb-mysql
 spec:
   replicas: 2
+  # A Service routes to a pod some time after it is ready. Available must mean that requests arrive.
+  minReadySeconds: 5
   strategy:
     type: RollingUpdate
     rollingUpdate:

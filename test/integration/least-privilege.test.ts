@@ -184,6 +184,13 @@ describe('least privilege on a real kube-apiserver', { skip: await whyNoControlP
       assert.equal(spec.template.spec.enableServiceLinks, false);
   });
 
+  it('the webhook is Available only after kube-proxy had time to route to it', () => {
+    const { spec } = installed.find(
+      (it) => it.kind === 'Deployment' && it.metadata.name === 'radondb-webhook',
+    );
+    assert.ok(spec.minReadySeconds >= 5);
+  });
+
   describe('RBAC', () => {
     const rightsOf = async (account: string, of: string, namespace: string): Promise<string[]> => {
       const token = (await admin(['create', 'token', '-n', of, account])).trim();

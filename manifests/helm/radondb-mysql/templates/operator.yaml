@@ -503,6 +503,8 @@ metadata:
     app.kubernetes.io/part-of: radondb-mysql
 spec:
   replicas: {{ .Values.webhook.replicas }}
+  # A Service routes to a pod some time after it is ready. Available must mean that requests arrive.
+  minReadySeconds: 5
   strategy:
     type: RollingUpdate
     rollingUpdate:
