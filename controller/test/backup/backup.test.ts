@@ -164,6 +164,19 @@ describe('a Backup', () => {
     assert.equal(conditionsOf(world.backup('one')).Stalled, 'True BackupNotConfigured');
   });
 
+  it('says on a standby that it waits until the site is active, and then starts', async () => {
+    await using world = await BackupWorld.start();
+    const standby = { type: 'Available', status: 'False', reason: 'Standby', message: 'Reads.' };
+    await world.setCluster({}, { conditions: [standby] });
+    await world.addBackup('one');
+    assert.equal(readyOf(world), 'False WaitingForCluster');
+    const { message } = world.backup('one').status.conditions.find((it) => it.type === 'Ready');
+    assert.match(message, /starts when this site becomes active.* at the active site/);
+    await world.setCluster({ Available: 'True' });
+    await world.settle();
+    assert.equal(readyOf(world), 'False BackingUp');
+  });
+
   it('waits for the cluster, for a rolling restart, and for an earlier Backup', async () => {
     await using world = await BackupWorld.start();
     await world.setCluster({ Available: 'False' });

@@ -94,10 +94,16 @@ export const BACKUPS: readonly Action[] = [
   {
     name: 'backup',
     isInLastRelease: true,
-    async run({ site }) {
+    async run({ site, stage }) {
       const name = `manual-${Date.now().toString(36)}`;
       const earlier = (await site.list('backups')).filter((it) => /^manual/.test(it.metadata.name));
-      await site.command('backup', 'create', 'demo', '--name', name, ...WAIT);
+      await site.command('backup', 'create', 'demo', '--name', name, ...WAIT).catch((error) => {
+        // The other action of the round has made this site the standby.
+        const isWaiting = /not finished after .*starts when this site becomes active/;
+        throw site !== stage.active && isWaiting.test(error.message)
+          ? new Refusal(error.message)
+          : error;
+      });
       // Retention never deletes a Backup that a user has created.
       for (const { metadata } of earlier.slice(0, -1))
         await site.command('backup', 'delete', metadata.name, '--yes', ...WAIT);

@@ -135,6 +135,10 @@ export function whyNotAvailable(
   });
   if (timeline === undefined || status?.observedGeneration !== metadata.generation)
     return waiting('the operator has not applied its spec yet.');
+  if (isStandby(status))
+    return waiting(
+      'this site is a standby, so the backup starts when this site becomes active. To take a backup now, create it at the active site.',
+    );
   const available = conditionOf(status, 'Available');
   if (available?.status !== 'True') return waiting(available?.message ?? 'it is not available.');
   const restart = conditionOf(status, 'PendingRestart');
