@@ -1,5 +1,5 @@
 # Generated from manifests/kustomization.yaml by npm run generate: kubectl apply -f install.yaml
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -627,7 +627,7 @@ spec:
                       type: string
                       description: Why the last attempt failed.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -842,7 +842,7 @@ spec:
                   type: string
                   description: The next scheduled time.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -7260,7 +7260,7 @@ spec:
                   type: string
                   description: Secret that holds the credentials of the application account.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -7516,7 +7516,7 @@ spec:
                   type: string
                   description: Name of the schema in MySQL.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -8078,7 +8078,7 @@ spec:
                   type: string
                   description: resourceVersion of the Secret whose password is in effect.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

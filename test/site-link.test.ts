@@ -6,7 +6,7 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { issueLinkKeys } from '@radondb/box/sites';
+import { issueLinkKeys } from '@radondb/local-runtime/sites';
 import fc from 'fast-check';
 import { LinkKeys } from '../agent/src/links/keys.ts';
 import { Profiles } from '../agent/src/links/profiles.ts';

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/kube/resources';
 import { LinkKeys } from '../agent/src/links/keys.ts';
-import { startApiServer } from '../box/src/api-server/index.ts';
-import { clientOf } from '../box/src/control-plane/connection.ts';
-import { installDefinitions } from '../box/src/control-plane/definitions.ts';
 import { runCli } from '../cli/test/run-cli.ts';
+import { startApiServer } from '../lib/local-runtime/src/api-server/index.ts';
+import { clientOf } from '../lib/local-runtime/src/control-plane/connection.ts';
+import { installDefinitions } from '../lib/local-runtime/src/control-plane/definitions.ts';
 
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
 const CRDS = join(import.meta.dirname, '../manifests/crds');

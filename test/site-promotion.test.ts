@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { issueLinkKeys } from '@radondb/box/sites';
+import { issueLinkKeys } from '@radondb/local-runtime/sites';
 import { LinkKeys } from '../agent/src/links/keys.ts';
 import { PromotionNotices } from '../agent/src/links/promotion-notice.ts';
 import { eventually } from './support/wait.ts';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { DEFAULT_MYSQL_CLUSTER_SPEC } from '../api/src/defaults/mysql-cluster.ts';
-import { LATEST_DEFAULTS_VERSION } from '../api/src/defaults/versions.ts';
-import { spareMib } from '../api/src/my-cnf/memory.ts';
-import { readQuantity } from '../api/src/quantity.ts';
-import { renderMyCnf } from '../api/src/render-my-cnf.ts';
-import { memoryShortage, reservedMib } from '../api/src/worker-memory.ts';
+import { DEFAULT_MYSQL_CLUSTER_SPEC } from '../lib/api/src/defaults/mysql-cluster.ts';
+import { LATEST_DEFAULTS_VERSION } from '../lib/api/src/defaults/versions.ts';
+import { spareMib } from '../lib/api/src/my-cnf/memory.ts';
+import { readQuantity } from '../lib/api/src/quantity.ts';
+import { renderMyCnf } from '../lib/api/src/render-my-cnf.ts';
+import { memoryShortage, reservedMib } from '../lib/api/src/worker-memory.ts';
 
 const PAGE = readFileSync(new URL('../docs/guides/sizing.md', import.meta.url), 'utf8');
 const workerMib = (name) => reservedMib({ [name]: true }, LATEST_DEFAULTS_VERSION);

@@ -5,9 +5,9 @@ import { createServer } from 'node:net';
 import { it } from 'node:test';
 import { tryLogin } from '../agent/src/logins/try-login.ts';
 import { connectToPrimary } from '../cli/src/transfer/connection.ts';
-import { checkSource } from '../migration/src/check/check-source.ts';
-import { initialErrorPacket } from '../proxy/src/protocol/error-packet.ts';
-import { isInterruption } from '../transfer/src/tables/live.ts';
+import { checkSource } from '../lib/migration/src/check/check-source.ts';
+import { initialErrorPacket } from '../lib/proxy/src/protocol/error-packet.ts';
+import { isInterruption } from '../lib/transfer/src/tables/live.ts';
 
 /** The server refuses the first connection with error 1524, and the others with error 1040. */
 async function aLogin(t) {

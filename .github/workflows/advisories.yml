@@ -28,7 +28,7 @@ jobs:
         if: ${{ !cancelled() }}
         run: |
           npm audit --package-lock-only --audit-level=high
-          npm audit --package-lock-only --audit-level=high --prefix website
+          npm audit --package-lock-only --audit-level=high --prefix scripts/website
       # npm audit does not cover Node itself.
       - name: Look for a security release of Node
         if: ${{ !cancelled() }}

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { ADMIN_PORT, type ClusterConfig, MEMBER_PORTS } from '@radondb/api';
 import { ConfigError } from '@radondb/runtime';
-import { RouteTable } from '../../proxy/src/route-table.ts';
+import { RouteTable } from '../../lib/proxy/src/route-table.ts';
 import { readSettings } from '../src/config/config.ts';
 import { saveStartedConfig } from '../src/config/started-with.ts';
 import { EMPTY_CLUSTER } from '../src/core/cluster-log.ts';

@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { aFolder } from '../../backup/test/archiver/an-archive.ts';
+import { aFolder } from '../../lib/backup/test/archiver/an-archive.ts';
 import { restoreLayout } from '../src/mysqld/restored-folders.ts';
 import { RestoreKeeper } from '../src/restore/keeper.ts';
 

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { openStore } from '@radondb/backup/store';
-import { aFolder } from '../../backup/test/archiver/an-archive.ts';
+import { aFolder } from '../../lib/backup/test/archiver/an-archive.ts';
 import { startsEmpty } from '../src/restore/empty-start.ts';
 
 async function check(volumeDir, { path, bootstrap = { mayStartEmpty: true } } = {}) {

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { LEAST_REPLAY_BYTES } from '@radondb/backup/restore';
-import { aFolder } from '../../backup/test/archiver/an-archive.ts';
+import { aFolder } from '../../lib/backup/test/archiver/an-archive.ts';
 import { isDiskAtRisk, isSpaceShort } from '../src/core/binlog-purge.ts';
 import { classifySpace } from '../src/core/disk-space.ts';
 import { freeMemoryBytes } from '../src/restore/free-memory.ts';

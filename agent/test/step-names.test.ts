@@ -13,7 +13,7 @@ function namesIn(files: string, pattern: RegExp): string[] {
 test('every step that can be recorded in a change of primary has a description', () => {
   const names = [
     ...namesIn('../src/**/*.ts', /\bdone\('(\w+)'\)/g),
-    ...namesIn('../../api/src/status/*.ts', /\{ name: '(\w+)', atMs/g),
+    ...namesIn('../../lib/api/src/status/*.ts', /\{ name: '(\w+)', atMs/g),
   ];
   // One of each source, so that a pattern that no longer matches is noticed.
   for (const name of ['applierStopped', 'clientsLeft', 'earlierEpochs'])

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { getPriority } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { aFolder } from '../../backup/test/backups/chunks.ts';
+import { aFolder } from '../../lib/backup/test/backups/chunks.ts';
 import { startWorker } from '../src/workers/start-worker.ts';
 
 const { signal } = new AbortController();

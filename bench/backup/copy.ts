@@ -5,13 +5,13 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { JOB_NODE_ARGS, JOB_VARIABLES, storeVariables } from '../../api/src/backup/index.ts';
-import { openStore } from '../../backup/src/store/index.ts';
-import { FOLDER, TIMELINE } from '../../backup/test/archiver/an-archive.ts';
+import { JOB_NODE_ARGS, JOB_VARIABLES, storeVariables } from '../../lib/api/src/backup/index.ts';
+import { openStore } from '../../lib/backup/src/store/index.ts';
+import { FOLDER, TIMELINE } from '../../lib/backup/test/archiver/an-archive.ts';
+import { bundleProgram } from '../../lib/binaries/src/bundle/index.ts';
 import { AGENT } from '../../scripts/src/images/product.ts';
 import { startMinio } from '../../test/support/minio.ts';
 import { fillStore } from '../../test/support/second-store.ts';
-import { bundleProgram } from '../../tools/src/bundle/index.ts';
 
 const TARGET = { ratio: 0.7, mib: 300 };
 const SEGMENT_BYTES = 4e6;

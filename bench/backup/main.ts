@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { backupFolder } from '../../api/src/backup/index.ts';
+import { backupFolder } from '../../lib/api/src/backup/index.ts';
 import { startMinio } from '../../test/support/minio.ts';
 import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../test/support/radondb-command.ts';

@@ -1,9 +1,9 @@
 /** The cost of a recovery proof beside that of a verification. Usage: prove.ts [ROWS] */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { formatBytes } from '../../api/src/index.ts';
-import { proveRecovery } from '../../backup/src/job/prove.ts';
-import { verifyBackup } from '../../backup/src/job/verify.ts';
+import { formatBytes } from '../../lib/api/src/index.ts';
+import { proveRecovery } from '../../lib/backup/src/job/prove.ts';
+import { verifyBackup } from '../../lib/backup/src/job/verify.ts';
 import { openBackedUpServer } from '../../test/support/backed-up-server.ts';
 import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
 

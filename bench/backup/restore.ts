@@ -1,9 +1,9 @@
 /** Restores the newest backup with the restore engine, in a process that can be measured and killed. */
 import { text } from 'node:stream/consumers';
-import { storeMounts } from '../../api/src/backup/index.ts';
-import { restorePointOf } from '../../api/src/index.ts';
-import { readPlan, withRestoredData } from '../../backup/src/restore/index.ts';
-import { openStore } from '../../backup/src/store/index.ts';
+import { storeMounts } from '../../lib/api/src/backup/index.ts';
+import { restorePointOf } from '../../lib/api/src/index.ts';
+import { readPlan, withRestoredData } from '../../lib/backup/src/restore/index.ts';
+import { openStore } from '../../lib/backup/src/store/index.ts';
 
 const { settings, timeline, place, folder } = JSON.parse(await text(process.stdin));
 const say = (message: object) => process.stdout.write(`${JSON.stringify(message)}\n`);

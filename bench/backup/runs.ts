@@ -7,8 +7,8 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { JOB_NODE_ARGS } from '../../api/src/backup/index.ts';
-import { withPrivateServer } from '../../mysql/src/server/index.ts';
+import { JOB_NODE_ARGS } from '../../lib/api/src/backup/index.ts';
+import { withPrivateServer } from '../../lib/mysql/src/server/index.ts';
 import { backupJobsOf } from '../../test/support/backup-job.ts';
 import { NEVER } from '../../test/support/mysqld-sandbox.ts';
 

@@ -1,12 +1,12 @@
 /** Copies and compares the tables of `shop` in a process of its own, as a table restore does. */
-import { ByteConnection } from '../../mysql/src/client/index.ts';
-import { limitGarbage } from '../../mysql/src/sql/index.ts';
-import { openSnapshot } from '../../transfer/src/dump/snapshot.ts';
-import { readDestination, resetSession } from '../../transfer/src/tables/live.ts';
-import { planTables } from '../../transfer/src/tables/plan.ts';
-import { StagedTables } from '../../transfer/src/tables/staged-tables.ts';
-import { APART } from '../../transfer/src/tables/staging.ts';
-import { wantedOf } from '../../transfer/src/tables/wanted.ts';
+import { ByteConnection } from '../../lib/mysql/src/client/index.ts';
+import { limitGarbage } from '../../lib/mysql/src/sql/index.ts';
+import { openSnapshot } from '../../lib/transfer/src/dump/snapshot.ts';
+import { readDestination, resetSession } from '../../lib/transfer/src/tables/live.ts';
+import { planTables } from '../../lib/transfer/src/tables/plan.ts';
+import { StagedTables } from '../../lib/transfer/src/tables/staged-tables.ts';
+import { APART } from '../../lib/transfer/src/tables/staging.ts';
+import { wantedOf } from '../../lib/transfer/src/tables/wanted.ts';
 import './peak-memory.ts';
 
 limitGarbage(false);

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { DumpSession } from '../../agent/src/binlog-endpoint/dump-session.ts';
 import { binlogAccount } from '../../agent/src/mysqld/binlog-account.ts';
-import { EMPTY_GTIDS, parseGtidSet } from '../../api/src/gtid.ts';
+import { EMPTY_GTIDS, parseGtidSet } from '../../lib/api/src/gtid.ts';
 import { agentPassword } from '../../test/support/agent-login.ts';
 import {
   binlogUser,

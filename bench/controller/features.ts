@@ -1,13 +1,14 @@
 /** What each cluster of the fleet uses beyond its three members. */
-import { API_VERSION } from '../../api/src/index.ts';
-import { SCHEDULE_LABEL } from '../../api/src/v1/backup.ts';
+
 import { withConditions } from '../../controller/src/kinds/backup/conditions.ts';
 import { FIELD_MANAGER } from '../../controller/src/kinds/backup/reconcile.ts';
 import type { StoredBackup } from '../../controller/src/kinds/stored-backups.ts';
-import { isAlreadyExists, unless } from '../../kube/src/client/api-error.ts';
-import type { KubeObject, ObjectToWrite, Resource } from '../../kube/src/kube-object.ts';
-import type { KubeClient } from '../../kube/src/ports.ts';
-import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '../../kube/src/resources.ts';
+import { API_VERSION } from '../../lib/api/src/index.ts';
+import { SCHEDULE_LABEL } from '../../lib/api/src/v1/backup.ts';
+import { isAlreadyExists, unless } from '../../lib/kube/src/client/api-error.ts';
+import type { KubeObject, ObjectToWrite, Resource } from '../../lib/kube/src/kube-object.ts';
+import type { KubeClient } from '../../lib/kube/src/ports.ts';
+import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '../../lib/kube/src/resources.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const TIME_ZONES = ['Europe/Berlin', 'America/New_York', 'Asia/Shanghai'];

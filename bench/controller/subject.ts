@@ -1,13 +1,13 @@
 /** The process that is measured: reflectors over a whole fleet and a controller that writes status. Talks to main.ts by IPC. */
 import { pino } from 'pino';
-import { createKubeClient } from '../../kube/src/client/kube-client.ts';
-import { connectByKubeconfig } from '../../kube/src/client/kubeconfig-connection.ts';
-import { createTransport } from '../../kube/src/client/transport.ts';
-import { changedBeyondStatus, keysFrom } from '../../kube/src/keys-from.ts';
-import { type KubeObject, keyOf, type Resource } from '../../kube/src/kube-object.ts';
-import { Reflector } from '../../kube/src/reflector/reflector.ts';
-import * as resources from '../../kube/src/resources.ts';
-import { runController } from '../../kube/src/run-controller.ts';
+import { createKubeClient } from '../../lib/kube/src/client/kube-client.ts';
+import { connectByKubeconfig } from '../../lib/kube/src/client/kubeconfig-connection.ts';
+import { createTransport } from '../../lib/kube/src/client/transport.ts';
+import { changedBeyondStatus, keysFrom } from '../../lib/kube/src/keys-from.ts';
+import { type KubeObject, keyOf, type Resource } from '../../lib/kube/src/kube-object.ts';
+import { Reflector } from '../../lib/kube/src/reflector/reflector.ts';
+import * as resources from '../../lib/kube/src/resources.ts';
+import { runController } from '../../lib/kube/src/run-controller.ts';
 
 export type FromSubject =
   | { readonly kind: 'settled' }

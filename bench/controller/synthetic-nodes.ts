@@ -5,13 +5,13 @@
 import { createServer } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import type { Logger } from 'pino';
-import { CAPABILITIES } from '../../api/src/agent-protocol/capabilities.ts';
-import { MEMBER_PORTS } from '../../api/src/cluster-config.ts';
-import { ROLE_LABEL } from '../../api/src/names.ts';
-import type { KubeObject, ObjectToWrite, Resource } from '../../kube/src/kube-object.ts';
-import type { KubeClient } from '../../kube/src/ports.ts';
-import { Reflector } from '../../kube/src/reflector/reflector.ts';
-import * as resources from '../../kube/src/resources.ts';
+import { CAPABILITIES } from '../../lib/api/src/agent-protocol/capabilities.ts';
+import { MEMBER_PORTS } from '../../lib/api/src/cluster-config.ts';
+import { ROLE_LABEL } from '../../lib/api/src/names.ts';
+import type { KubeObject, ObjectToWrite, Resource } from '../../lib/kube/src/kube-object.ts';
+import type { KubeClient } from '../../lib/kube/src/ports.ts';
+import { Reflector } from '../../lib/kube/src/reflector/reflector.ts';
+import * as resources from '../../lib/kube/src/resources.ts';
 import { reportOf } from '../../test/integration/controller/fake-nodes.ts';
 
 /** Writes under way at once. */

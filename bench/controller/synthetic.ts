@@ -1,5 +1,5 @@
 /** A fleet as an API server holds it: clusters with their pods and what else belongs to them, of realistic size. */
-import type { ObjectToWrite } from '../../kube/src/kube-object.ts';
+import type { ObjectToWrite } from '../../lib/kube/src/kube-object.ts';
 
 export interface FleetSize {
   readonly clusters: number;

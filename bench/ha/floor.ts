@@ -5,8 +5,8 @@ import { cpus, loadavg } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { containsGtids, type GtidSet, unionGtids } from '../../api/src/index.ts';
-import { percentile } from '../../mysql/src/checker/percentile.ts';
+import { containsGtids, type GtidSet, unionGtids } from '../../lib/api/src/index.ts';
+import { percentile } from '../../lib/mysql/src/checker/percentile.ts';
 import { ONE_MEGABYTE } from '../../test/chaos/mysql-database.ts';
 import { textTable } from '../../test/chaos/text-table.ts';
 import {

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { ADMIN_PORT } from '@radondb/api';
-import { type BoxClient, boxLayout, connectBox } from '@radondb/box';
+import { type BoxClient, boxLayout, connectBox } from '@radondb/local-runtime';
 import { MysqlConnection } from '@radondb/mysql/checker';
 import { type LogRecord, parseAgentLog } from '../../test/chaos/agent-log.ts';
 import { processesOf } from '../../test/chaos/process-check.ts';

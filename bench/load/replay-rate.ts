@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { readPlan, withRestoredData } from '@radondb/backup/restore';
-import { VolumeStore } from '../../backup/src/store/volume-store.ts';
+import { VolumeStore } from '../../lib/backup/src/store/volume-store.ts';
 import { radondbProgram } from '../../test/chaos/local-cluster.ts';
 import { findRealMysqld, NEVER, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
 import {

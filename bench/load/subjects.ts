@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlClusterStatus } from '@radondb/api';
-import { boxLayout, connectBox } from '@radondb/box';
+import { boxLayout, connectBox } from '@radondb/local-runtime';
 import { Document, parse } from 'yaml';
 import { runCli } from '../../cli/test/run-cli.ts';
 import { LocalCluster, radondbProgram } from '../../test/chaos/local-cluster.ts';

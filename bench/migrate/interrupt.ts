@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { compareServers } from '../../mysql/src/rows/index.ts';
+import { compareServers } from '../../lib/mysql/src/rows/index.ts';
 import { LIKE_A_MEMBER, startBareServer } from '../../test/support/bare-server.ts';
 import { findRealMysqld, NEVER } from '../../test/support/mysqld-sandbox.ts';
 

@@ -5,7 +5,7 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { parseArgs } from 'node:util';
-import { basicLogin, logIn, quit } from '../../proxy/src/protocol/index.ts';
+import { basicLogin, logIn, quit } from '../../lib/proxy/src/protocol/index.ts';
 import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
 import {
   type Clients,

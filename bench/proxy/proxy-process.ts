@@ -1,8 +1,8 @@
 /** The proxy of a checkout, as a separate process. It reports its port to the parent. */
 import { once } from 'node:events';
-import { join } from 'node:path';
-import type { TlsMaterial } from '../../agent-client/src/index.ts';
-import type * as ProxyPackage from '../../proxy/src/index.ts';
+import type { TlsMaterial } from '../../lib/agent-client/src/index.ts';
+import type * as ProxyPackage from '../../lib/proxy/src/index.ts';
+import { pathIn } from '../../test/compatibility/released.ts';
 
 export interface Subject {
   readonly checkout: string;
@@ -16,7 +16,7 @@ const HOST = '127.0.0.1';
 process.once('disconnect', () => process.exit(0));
 const [{ checkout, mysqlPort, tls }] = (await once(process, 'message')) as [Subject];
 const { createProxy, RouteTable }: typeof ProxyPackage = await import(
-  join(checkout, 'proxy/src/index.ts')
+  pathIn(checkout, 'lib/proxy/src/index.ts')
 );
 const primary = { member: 'demo-0', host: HOST, port: mysqlPort };
 const noAgent = (): Promise<never> => Promise.reject(new Error('the benchmark has no agent'));

@@ -2,17 +2,17 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
-import type { TlsMaterial } from '../../agent-client/src/index.ts';
-import type { InspectSessionsAnswer } from '../../api/src/agent-protocol.ts';
-import type { Route } from '../../api/src/index.ts';
-import { createProxy, RouteTable, type Termination } from '../../proxy/src/index.ts';
+import type { TlsMaterial } from '../../lib/agent-client/src/index.ts';
+import type { InspectSessionsAnswer } from '../../lib/api/src/agent-protocol.ts';
+import type { Route } from '../../lib/api/src/index.ts';
+import { createProxy, RouteTable, type Termination } from '../../lib/proxy/src/index.ts';
 import {
   acceptTls,
   readPacket,
   send,
   serverContext,
   startTls,
-} from '../../proxy/src/protocol/index.ts';
+} from '../../lib/proxy/src/protocol/index.ts';
 
 const HOST = '127.0.0.1';
 

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { secretAfter } from '../../kube/src/webhook-certificates/apply-step.ts';
+import { secretAfter } from '../../lib/kube/src/webhook-certificates/apply-step.ts';
 import {
   DEFAULT_CERTIFICATE_TIMES,
   SECRET_KEYS,
-} from '../../kube/src/webhook-certificates/index.ts';
+} from '../../lib/kube/src/webhook-certificates/index.ts';
 import { bundleTo } from '../../test/support/bundle-to.ts';
 import { type LoadResult, loadAtFullSpeed, loadAtRate, type Target } from './load.ts';
 

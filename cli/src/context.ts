@@ -1,4 +1,4 @@
-import { type BoxLayout, boxLayout, defaultDataFolder } from '@radondb/box';
+import { type BoxLayout, boxLayout, defaultDataFolder } from '@radondb/local-runtime';
 import { quote } from '@radondb/runtime/command';
 import type { Terminal } from './terminal.ts';
 

@@ -1,3 +1,4 @@
+import { KubeMissingError, ToolMissingError } from '@radondb/binaries';
 import {
   DataRefusedError,
   HeldError,
@@ -7,7 +8,6 @@ import {
   SpecRefusedError,
   UsageError,
 } from '@radondb/runtime/command';
-import { KubeMissingError, ToolMissingError } from '@radondb/tools';
 
 export { NotDoneError, UsageError } from '@radondb/runtime/command';
 

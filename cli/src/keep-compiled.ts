@@ -1,6 +1,6 @@
 import { enableCompileCache } from 'node:module';
 import { join } from 'node:path';
-import { userCacheDir } from '@radondb/tools/cache';
+import { userCacheDir } from '@radondb/binaries/cache';
 
 /**
  * Keeps what Node compiles of the modules that are loaded from here on, in the user's cache: a command is there in half the time. Where nothing

@@ -1,5 +1,5 @@
 /** The operator words its advice for Kubernetes. For a local cluster, it has to name the data folder. */
-import type { BoxLayout, ClusterView } from '@radondb/box';
+import type { BoxLayout, ClusterView } from '@radondb/local-runtime';
 import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument } from './context.ts';
 

@@ -7,7 +7,7 @@ import {
   originalOf,
   readCredentials,
   readLocalState,
-} from '@radondb/box';
+} from '@radondb/local-runtime';
 import { LOOPBACK, NotFoundError } from '@radondb/runtime/command';
 import { upCommandFor } from './running-box.ts';
 

@@ -1,4 +1,4 @@
-import { type BoxClient, type BoxLayout, connectBox } from '@radondb/box';
+import { type BoxClient, type BoxLayout, connectBox } from '@radondb/local-runtime';
 import { commandName, NotFoundError } from '@radondb/runtime/command';
 import { dataArgument } from './context.ts';
 

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { boxLayout, clusterLayout, memberLayout } from '@radondb/box';
+import { boxLayout, clusterLayout, memberLayout } from '@radondb/local-runtime';
 import { LogLines } from '../src/output/log-lines.ts';
 import { ReportedLogs } from '../src/report/logs.ts';
 import { fakeApi } from './fake-api.ts';

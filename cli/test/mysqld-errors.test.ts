@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { boxLayout, type ClusterView, clusterLayout, memberLayout } from '@radondb/box';
+import { boxLayout, type ClusterView, clusterLayout, memberLayout } from '@radondb/local-runtime';
 import { mysqldErrors } from '../src/up/mysqld-errors.ts';
 
 const AT = '2026-12-20T07:08:02.345846Z 0 [ERROR]';

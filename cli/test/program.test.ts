@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { boxLayout, clusterLayout, memberLayout } from '@radondb/box';
+import { boxLayout, clusterLayout, memberLayout } from '@radondb/local-runtime';
 import { runCli } from './run-cli.ts';
 import { stoppedCluster } from './stopped-cluster.ts';
 import { temporaryFolder } from './temporary-folder.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { requireRoom, watchSpace } from '../../transfer/src/tables/room.ts';
-import { describeChildren } from '../../transfer/src/tables/surprises.ts';
-import { wantedOf } from '../../transfer/src/tables/wanted.ts';
+import { requireRoom, watchSpace } from '../../lib/transfer/src/tables/room.ts';
+import { describeChildren } from '../../lib/transfer/src/tables/surprises.ts';
+import { wantedOf } from '../../lib/transfer/src/tables/wanted.ts';
 import { isolate } from '../src/restore/tables/isolation.ts';
 
 const GIB = 2 ** 30;

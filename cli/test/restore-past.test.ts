@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeOtherStores, resolveSource, withSecrets } from '@radondb/kube/clusters';
 import { RESTORES } from '@radondb/kube/resources';
-import { openStore } from '../../backup/src/store/open-store.ts';
+import { openStore } from '../../lib/backup/src/store/open-store.ts';
 import { createRestoring } from '../src/restore/create.ts';
 
 const dayOf = (day) => `2026-03-0${day}T00:00:00Z`;

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { clusterLayout, openDataFolder } from '@radondb/box';
+import { clusterLayout, openDataFolder } from '@radondb/local-runtime';
 
 const STATE = {
   format: 2,

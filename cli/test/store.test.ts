@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { markFailed } from '../../backup/src/backups/marks.ts';
-import { aJob, aManifest, idOf, storeBackup } from '../../backup/test/backups/a-backup.ts';
+import { markFailed } from '../../lib/backup/src/backups/marks.ts';
+import { aJob, aManifest, idOf, storeBackup } from '../../lib/backup/test/backups/a-backup.ts';
 import { runCli } from './run-cli.ts';
 
 /** shop/demo has the backups 1 and 2, and other/demo is a copy of it. */

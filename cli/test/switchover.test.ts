@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { boxLayout } from '@radondb/box';
-import { serveControl } from '../../box/src/control/server.ts';
+import { boxLayout } from '@radondb/local-runtime';
+import { serveControl } from '../../lib/local-runtime/src/control/server.ts';
 import { fakeApi } from './fake-api.ts';
 import { runCli } from './run-cli.ts';
 import { stoppedCluster } from './stopped-cluster.ts';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ObjectToWrite } from '@radondb/kube';
 import { MYSQL_CLUSTERS, PODS, SECRETS } from '@radondb/kube/resources';
-import { aFakeApi, silent, type TestApi } from '../../kube/test/support/builders.ts';
-import { create, put } from '../../kube/test/support/direct.ts';
-import { eventually } from '../../kube/test/support/eventually.ts';
+import { aFakeApi, silent, type TestApi } from '../../lib/kube/test/support/builders.ts';
+import { create, put } from '../../lib/kube/test/support/direct.ts';
+import { eventually } from '../../lib/kube/test/support/eventually.ts';
 import { mysqlClusterKind } from '../src/kinds/cluster-kind.ts';
 import { createSources } from '../src/sources.ts';
 

@@ -1,4 +1,4 @@
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -22,7 +22,7 @@ import { renderDockerfile } from './images/dockerfile.ts';
 import { monitoringGenerators } from './monitoring/generators.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const NOTICE = '# Generated from api/src/v1 by npm run generate.\n';
+const NOTICE = '# Generated from lib/api/src/v1 by npm run generate.\n';
 
 /** One CustomResourceDefinition a file. */
 const definitions: readonly Generator[] = KINDS.map((kind) => ({

@@ -1,6 +1,6 @@
 // `npm test`. See docs/development/testing.md.
 
-import { createProgressPrinter, findMysqld, ToolMissingError } from '@radondb/tools';
+import { createProgressPrinter, findMysqld, ToolMissingError } from '@radondb/binaries';
 import {
   applyFilters,
   parseArguments,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { aFolder } from '../../tools/test/builders.ts';
+import { aFolder } from '../../lib/binaries/test/builders.ts';
 import { findStale, writeStale } from '../src/generated/generator.ts';
 
 const GENERATORS = [

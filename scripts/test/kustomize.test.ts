@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { aFolder } from '../../tools/test/builders.ts';
+import { aFolder } from '../../lib/binaries/test/builders.ts';
 import { buildFolder, renderDocuments } from '../src/generated/kustomize.ts';
 
 const DEPLOYMENT = `# why

@@ -61,7 +61,7 @@ test('arguments are tiers in their order, filters, and nothing unknown', () => {
     [args.tiers, args.filters, args.isVerbose],
     [['unit', 'integration'], ['raft/'], true],
   );
-  assert.deepEqual(applyFilters(['raft/test/a.test.ts', 'api/test/a.test.ts'], ['./raft']), [
+  assert.deepEqual(applyFilters(['raft/test/a.test.ts', 'lib/api/test/a.test.ts'], ['./raft']), [
     'raft/test/a.test.ts',
   ]);
   assert.throws(() => parseArguments(['--fast']), /unknown option --fast/);
@@ -124,7 +124,7 @@ test('a failing test, a crash, and a file without tests each fail the run', asyn
 });
 
 test('a tier without files fails, and so does a filter that nothing matches', async (t) => {
-  const root = await aRepository(t, { 'api/test/a.test.ts': "test('one', () => {});" });
+  const root = await aRepository(t, { 'lib/api/test/a.test.ts': "test('one', () => {});" });
   const empty = await runIn(root, ['integration']);
   assert.match(empty.stdout, /integration: FAILED \(0 files\): there is not one test file/);
   assert.equal(empty.code, 1);

@@ -2,8 +2,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { type CommandResult, runCommand } from '@radondb/tools';
-import { aFolder } from '../../tools/test/builders.ts';
+import { type CommandResult, runCommand } from '@radondb/binaries';
+import { aFolder } from '../../lib/binaries/test/builders.ts';
 
 export const RUNNER = fileURLToPath(new URL('../src/run-tests.ts', import.meta.url));
 

@@ -3,7 +3,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FailoverRecord } from '@radondb/api';
-import { type BoxClient, boxLayout, connectBox } from '@radondb/box';
+import { type BoxClient, boxLayout, connectBox } from '@radondb/local-runtime';
 import { Profile, type ProfileOptions } from '../support/profile.ts';
 import { parseAgentLog } from './agent-log.ts';
 import { parseStatus } from './cluster-status.ts';

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { userCacheDir } from '@radondb/tools/cache';
+import { userCacheDir } from '@radondb/binaries/cache';
 
 /** CI tests against the last release, and the long tier against the earlier ones. */
 export const FIRST_RELEASE = '430f9bd2842d2ef29109b0fef103b00a1352ef53';
@@ -55,4 +55,10 @@ export async function releasedRoot(commit = SECOND_RELEASE): Promise<string> {
   } finally {
     await rm(cwd, { recursive: true, force: true });
   }
+}
+
+/** A path of this checkout in another tree. Until 0.5.0, the libraries were at the top level. */
+export function pathIn(root: string, path: string): string {
+  if (existsSync(join(root, 'lib'))) return join(root, path);
+  return join(root, path.replace(/^lib\/local-runtime/, 'box').replace(/^lib\//, ''));
 }

@@ -4,9 +4,10 @@
  */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parse } from 'yaml';
+import { pathIn } from './released.ts';
 import { schemaFields } from './schema-fields.ts';
 
 export const LISTING = fileURLToPath(new URL('public-surface.txt', import.meta.url));
@@ -18,10 +19,14 @@ export async function listedSurface(): Promise<string[]> {
 
 /** One line for each name, `KIND NAME`, sorted. */
 export async function surfaceOf(root: string): Promise<string[]> {
+  const at = (path) => pathIn(root, path);
   const read = (pattern, exclude = []) =>
-    globSync(pattern, { cwd: root, exclude }).map((path) => readFileSync(join(root, path), 'utf8'));
-  const load = (path) => import(pathToFileURL(join(root, path)).href);
-  const tree = { root, read, load, has: (path) => existsSync(join(root, path)) };
+    globSync(
+      [pattern].flat().map((it) => relative(root, at(it))),
+      { cwd: root, exclude },
+    ).map((path) => readFileSync(join(root, path), 'utf8'));
+  const load = (path) => import(pathToFileURL(at(path)).href);
+  const tree = { at, read, load, has: (path) => existsSync(at(path)) };
   const parts = [crds, commands, output, routes, metrics, reasons, raft, installation];
   const names = [];
   for (const part of parts) for await (const name of part(tree)) names.push(name);
@@ -66,16 +71,16 @@ function* command(path, { options, commands }) {
 }
 
 /** `status` prints the CRD's fields, `explain` FailoverRecord, and `doctor` its Finding. */
-async function* output({ root, read, load }) {
+async function* output({ at, read, load }) {
   const sources = {
-    agent: read('api/src/agent-protocol/*.ts', ['**/client.ts', '**/endpoint.ts']),
+    agent: read('lib/api/src/agent-protocol/*.ts', ['**/client.ts', '**/endpoint.ts']),
     doctor: read('cli/src/doctor/finding.ts'),
   };
   for (const [source, texts] of Object.entries(sources))
     for (const [, type, body] of matches(texts, /^export interface (\w+).*\{\n([\s\S]*?)^\}/gm))
       for (const [, name] of matches([body], /readonly (\w+)\??:/g))
         yield `json ${source} ${type}.${name}`;
-  for (const name of await schemaFields(join(root, 'api/src/agent-protocol')))
+  for (const name of await schemaFields(at('lib/api/src/agent-protocol')))
     yield `json agent ${name}`;
   const { CREDENTIAL_FORMATS, formatLogin } = await load('cli/src/output/credential-formats.ts');
   for (const format of CREDENTIAL_FORMATS) yield `format credentials ${format}`;
@@ -85,14 +90,20 @@ async function* output({ root, read, load }) {
 }
 
 async function* routes({ read, load, has }) {
-  for (const name of ['agent', 'controller', 'webhook', 'box']) {
-    const texts = read(`${name}/src/**/*.ts`, ['**/api-server/**']);
+  const folders = {
+    agent: 'agent',
+    controller: 'controller',
+    webhook: 'webhook',
+    box: 'lib/local-runtime',
+  };
+  for (const [name, folder] of Object.entries(folders)) {
+    const texts = read(`${folder}/src/**/*.ts`, ['**/api-server/**']);
     for (const [, method, path] of matches(texts, /\bapp\.(get|post)\(\s*'(\/[^']*)'/g))
       yield `route ${name} ${method.toUpperCase()} ${path}`;
   }
   for (const [, path] of matches(read('manifests/base/webhook-configuration.yaml'), /path: (\S+)/g))
     yield `route webhook POST ${path}`;
-  const table = 'api/src/agent-protocol/endpoints.ts';
+  const table = 'lib/api/src/agent-protocol/endpoints.ts';
   const endpoints = has(table) ? (await load(table)).AGENT_ENDPOINTS : {};
   for (const { method, path } of Object.values(endpoints)) yield `route agent ${method} ${path}`;
 }
@@ -103,8 +114,13 @@ async function* metrics({ read, load, has }) {
   const list = 'agent/src/tasks/index.ts';
   const tasks = has(list) ? (await load(list)).BACKGROUND_TASKS : [];
   for (const { name } of tasks.flatMap((task) => task.metrics ?? [])) yield `metric agent ${name}`;
-  const packages = { controller: '{controller,kube}', webhook: 'webhook', proxy: 'proxy' };
-  for (const [program, folder] of Object.entries(packages))
+  const packages = [
+    ['controller', 'controller'],
+    ['controller', 'lib/kube'],
+    ['webhook', 'webhook'],
+    ['proxy', 'lib/proxy'],
+  ];
+  for (const [program, folder] of packages)
     for (const [, name] of matches(read(`${folder}/src/**/metrics.ts`), /'([a-z]+(?:_[a-z]+)+)'/g))
       yield `metric ${program} ${name}`;
   for (const [, name] of matches(read('manifests/monitoring/rules.yaml'), /alert: (\w+)/g))
@@ -137,7 +153,11 @@ function* reasons({ read }) {
     'proxy',
   ];
   const texts = read(
-    '{{api,agent,mysql,backup,migration,controller}/src,kube/src/clusters}/**/*.ts',
+    [
+      '{agent,controller}/src/**/*.ts',
+      'lib/{api,mysql,backup,migration}/src/**/*.ts',
+      'lib/kube/src/clusters/**/*.ts',
+    ],
     internal.map((folder) => `**/${folder}/**`),
   );
   const literal = /(?<!(?:\bname|[kK]ind)(?::| =| [=!]==) )'([A-Z][a-z]+(?:[A-Z][a-z]*)*)'/g;

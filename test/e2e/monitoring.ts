@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_EXPORTER_IMAGE, EXPORTER_PORT } from '@radondb/api/v1';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { runCli } from '../../cli/test/run-cli.ts';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
 import { prepareImages } from '../nodes/images.ts';

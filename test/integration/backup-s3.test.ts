@@ -8,8 +8,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { openStore } from '@radondb/backup/store';
-import { aFolder, collect, inChunks } from '../../backup/test/backups/chunks.ts';
-import { testStoreContract } from '../../backup/test/backups/store-contract.ts';
+import { aFolder, collect, inChunks } from '../../lib/backup/test/backups/chunks.ts';
+import { testStoreContract } from '../../lib/backup/test/backups/store-contract.ts';
 import { startMinio, withoutMinio } from '../support/minio.ts';
 
 const MIB = 1024 ** 2;

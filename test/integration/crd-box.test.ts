@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKubeParts } from '@radondb/tools';
-import { startApiServer } from '../../box/src/api-server/index.ts';
+import { findKubeParts } from '@radondb/binaries';
+import { startApiServer } from '../../lib/local-runtime/src/api-server/index.ts';
 import { describeKinds, type Server } from './crd/suite.ts';
 
 const LOG = { info: () => {}, warn: () => {}, error: () => {}, debug: () => {} };

@@ -1,7 +1,7 @@
 /** A whole Kubernetes with real nodes, all on this machine and apart from it. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCommand } from '@radondb/tools';
+import { runCommand } from '@radondb/binaries';
 import { eventually } from '../support/wait.ts';
 import { controlGroupTops, createNodeGroups } from './control-groups.ts';
 import { type ControlPlane, startControlPlane } from './control-plane.ts';

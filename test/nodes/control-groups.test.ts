@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { aFolder } from '../../tools/test/builders.ts';
+import { aFolder } from '../../lib/binaries/test/builders.ts';
 import { cpuThrottling, createNodeGroups, memoryUse } from './control-groups.ts';
 
 async function aMount(t: TestContext, files: Record<string, string>): Promise<string> {

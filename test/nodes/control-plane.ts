@@ -1,12 +1,12 @@
 /** etcd, the API server, its controllers, DNS, and the rules for Services on the machine that they and the clients are on. Each can be killed and started again. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type CommandResult, runCommand } from '@radondb/binaries';
 import { issueLeaf } from '@radondb/kube/x509';
-import { type CommandResult, runCommand } from '@radondb/tools';
-import { etcdArguments } from '../../box/src/kube/arguments.ts';
-import { openCredentials } from '../../box/src/kube/credentials.ts';
-import { renderKubeconfig } from '../../box/src/kube/identity-kubeconfig.ts';
-import { type KubeProcess, startProcess } from '../../box/src/kube/kube-process.ts';
+import { etcdArguments } from '../../lib/local-runtime/src/kube/arguments.ts';
+import { openCredentials } from '../../lib/local-runtime/src/kube/credentials.ts';
+import { renderKubeconfig } from '../../lib/local-runtime/src/kube/identity-kubeconfig.ts';
+import { type KubeProcess, startProcess } from '../../lib/local-runtime/src/kube/kube-process.ts';
 import { dnsConfig, proxyConfig } from './configuration.ts';
 import { API_SERVICE_ADDRESS, HOST_ADDRESS, IS_IPV6, SERVICE_NETWORK } from './places.ts';
 import type { Programs } from './programs.ts';

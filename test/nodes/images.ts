@@ -3,7 +3,7 @@ import { access, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
-import { findMysqld, findMysqlSeries, howToInstall, runCommand } from '@radondb/tools';
+import { findMysqld, findMysqlSeries, howToInstall, runCommand } from '@radondb/binaries';
 import { layoutArchive } from './layout-archive.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { runCommand } from '@radondb/tools';
+import { runCommand } from '@radondb/binaries';
 
 export interface ArchiveOptions {
   /** Where the archive goes. */

@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type CommandResult, runCommand } from '@radondb/tools';
+import { type CommandResult, runCommand } from '@radondb/binaries';
 
 const READY_WITHIN_MS = 60_000;
 

@@ -1,5 +1,5 @@
 /** The bridge between the nodes and the cables to it. A node is cut off by taking its cable's end down. */
-import { runCommand } from '@radondb/tools';
+import { runCommand } from '@radondb/binaries';
 import { HOST_ADDRESS, HOST_PREFIX, IS_IPV6, type Place } from './places.ts';
 
 const BRIDGE = 'nodes';

@@ -1,6 +1,6 @@
 /** What a node is made of: Kubernetes' and containerd's programs from the cache, runc and the network plugins of the machine. */
 import { access } from 'node:fs/promises';
-import { findKubeParts, findOnPath, NODE_PARTS } from '@radondb/tools';
+import { findKubeParts, findOnPath, NODE_PARTS } from '@radondb/binaries';
 
 export type Programs = Readonly<Record<(typeof NODE_PARTS)[number] | 'runc', string>> & {
   /** The folder with `bridge`, `host-local`, `portmap`, `loopback`. */

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { findMysqld } from '@radondb/tools';
+import { findMysqld } from '@radondb/binaries';
 import { connectRaw } from './workload.ts';
 
 const DUMP_OPTIONS = `--no-defaults --force --single-transaction --routines --events --triggers --hex-blob

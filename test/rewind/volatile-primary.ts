@@ -17,8 +17,8 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
+import type { MysqlInstallation } from '@radondb/binaries';
 import { BINLOG_INDEX, scanBinlog } from '@radondb/mysql/binlog';
-import type { MysqlInstallation } from '@radondb/tools';
 import type { Connection } from 'mysql2/promise';
 import { type MysqldLayout, mysqldLayout } from '../../agent/src/mysqld/layout.ts';
 import { type RewindStage, rewindBinlog } from '../../agent/src/mysqld/rewind.ts';

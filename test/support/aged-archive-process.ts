@@ -1,7 +1,7 @@
 /** Prints the costs of an archive of the given size, and the peak memory of its archivers. */
 // A real archiver has loaded an SDK too.
-import '../../backup/src/store/s3-store.ts';
-import { measureCosts } from '../../backup/test/archiver/an-aged-archive.ts';
+import '../../lib/backup/src/store/s3-store.ts';
+import { measureCosts } from '../../lib/backup/test/archiver/an-aged-archive.ts';
 
 const segments = Number(process.argv[2]);
 const t = { after: (cleanUp) => process.on('exit', cleanUp) };

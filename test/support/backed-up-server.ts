@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { timelineFolder } from '@radondb/api/backup';
 import { EMPTY_GTIDS, subtractGtids } from '@radondb/api/gtid';
 import { ensureBackupAccount } from '../../agent/src/mysqld/backup-account.ts';
-import { archiveGtids } from '../../backup/src/archiver/fill.ts';
-import { takeBackup } from '../../backup/src/job/take-backup.ts';
-import { VolumeStore } from '../../backup/src/store/volume-store.ts';
+import { archiveGtids } from '../../lib/backup/src/archiver/fill.ts';
+import { takeBackup } from '../../lib/backup/src/job/take-backup.ts';
+import { VolumeStore } from '../../lib/backup/src/store/volume-store.ts';
 import { NEVER, openMysqldSandbox } from './mysqld-sandbox.ts';
 
 const USE = { what: 'test', deadlineMs: 300_000, signal: NEVER };

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundleProgram } from '@radondb/tools/bundle';
+import { bundleProgram } from '@radondb/binaries/bundle';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 

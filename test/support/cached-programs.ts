@@ -5,8 +5,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import * as tools from '@radondb/tools';
-import { createWorkDir, userCacheDir } from '@radondb/tools/cache';
+import * as tools from '@radondb/binaries';
+import { createWorkDir, userCacheDir } from '@radondb/binaries/cache';
 
 const run = promisify(execFile);
 

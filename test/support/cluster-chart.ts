@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DEFAULT_REGISTRY } from '@radondb/api';
-import { findKubeParts } from '@radondb/tools';
+import { findKubeParts } from '@radondb/binaries';
 import { parseAllDocuments } from 'yaml';
 import { productVersion, ROOT } from '../../scripts/src/images/build.ts';
 import { buildChart } from '../../scripts/src/release/kubernetes.ts';

@@ -10,7 +10,7 @@ import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { describeTimelines, inspectPlan } from '@radondb/backup/restore';
 import { MysqlConnection } from '@radondb/mysql/checker';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { readObject, type Store } from '../../backup/src/store/store.ts';
+import { readObject, type Store } from '../../lib/backup/src/store/store.ts';
 import { contentOf, ordinarySql } from './ordinary-sql.ts';
 import type { Profile } from './profile.ts';
 import { eventually } from './wait.ts';

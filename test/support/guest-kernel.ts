@@ -5,7 +5,7 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { bundleTo } from './bundle-to.ts';
 import { debianPrograms } from './cached-programs.ts';
 

@@ -15,7 +15,7 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { userCacheDir } from '@radondb/tools/cache';
+import { userCacheDir } from '@radondb/binaries/cache';
 import { CleanUpGuard } from './clean-up-guard.ts';
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));

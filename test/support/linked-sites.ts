@@ -1,7 +1,7 @@
 /** Links of two sites on the loopback, with a stand-in for the member behind each. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { issueLinkKeys } from '@radondb/box/sites';
+import { issueLinkKeys } from '@radondb/local-runtime/sites';
 import { EMPTY_CLUSTER } from '../../agent/src/core/cluster-log.ts';
 import { Link } from '../../agent/src/links/link.ts';
 import { ensureLinkAccount } from '../../agent/src/mysqld/site-accounts.ts';

@@ -3,7 +3,7 @@
  * heartbeats, as their documentation describes them. Root stands for the provider's console.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SOURCE_PRIVILEGES } from '../../migration/src/check/server-rules.ts';
+import { SOURCE_PRIVILEGES } from '../../lib/migration/src/check/server-rules.ts';
 import { MIGRATOR, query, type SourceServer } from './migration-source.ts';
 import mysql from './mysql2.ts';
 

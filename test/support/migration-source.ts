@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { MysqlInstallation } from '@radondb/tools';
+import type { MysqlInstallation } from '@radondb/binaries';
 import mysql from './mysql2.ts';
 import { eventually } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CREDENTIAL_FILES, storeVariables } from '@radondb/api/backup';
-import { findMinio, MINIO_MISSING } from '../../tools/src/minio.ts';
+import { findMinio, MINIO_MISSING } from '../../lib/binaries/src/minio.ts';
 import { freePorts } from './ports.ts';
 
 // No test may ask a cloud's metadata service for credentials.

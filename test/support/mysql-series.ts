@@ -1,5 +1,5 @@
 /** The real server of a MySQL series, for tests that need a particular one. */
-import { findMysqlSeries, howToInstall, type MysqlInstallation } from '@radondb/tools';
+import { findMysqlSeries, howToInstall, type MysqlInstallation } from '@radondb/binaries';
 import { findRealMysqld } from './mysqld-sandbox.ts';
 
 /** Pass `skip` to the test. It is false if and only if there is an installation. */

@@ -5,8 +5,8 @@ import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/binaries';
 import type { Logger } from '@radondb/runtime';
-import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/tools';
 import {
   type AgentConfig,
   type AgentCredentials,

@@ -1,7 +1,7 @@
 /** Debian's MySQL, moved to the paths of the official image, which the tests do not download. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { ARCH, aLayer, LOADER } from '../../tools/test/registry/loopback.ts';
+import { ARCH, aLayer, LOADER } from '../../lib/binaries/test/registry/loopback.ts';
 
 const MOVES = [
   [`usr/lib/${ARCH.triplet}/${ARCH.loader}`, LOADER],

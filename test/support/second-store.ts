@@ -3,10 +3,10 @@ import { hash, randomBytes } from 'node:crypto';
 import { zstdCompressSync } from 'node:zlib';
 import { backupFolder } from '@radondb/api/backup';
 import { COPY_BACKUPS_ANNOTATION } from '@radondb/api/v1';
-import { encodeSegmentHeader } from '../../backup/src/archiver/format.ts';
-import { asJson } from '../../backup/src/backups/marks.ts';
-import { FOLDER, gtids, TIMELINE, WRITER } from '../../backup/test/archiver/an-archive.ts';
-import { aManifest } from '../../backup/test/backups/a-backup.ts';
+import { encodeSegmentHeader } from '../../lib/backup/src/archiver/format.ts';
+import { asJson } from '../../lib/backup/src/backups/marks.ts';
+import { FOLDER, gtids, TIMELINE, WRITER } from '../../lib/backup/test/archiver/an-archive.ts';
+import { aManifest } from '../../lib/backup/test/backups/a-backup.ts';
 import { eventually } from './wait.ts';
 
 /** Rows that are half random hexadecimal digits and half repeated text. */

@@ -6,8 +6,8 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clientCnf } from '@radondb/api';
-import { clusterLayout, openDataFolder } from '@radondb/box';
-import type { MysqlInstallation } from '@radondb/tools';
+import type { MysqlInstallation } from '@radondb/binaries';
+import { clusterLayout, openDataFolder } from '@radondb/local-runtime';
 import { openMysqldSandbox } from './mysqld-sandbox.ts';
 
 export const CLI = [

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { boxLayout, connectBox } from '@radondb/box';
+import { boxLayout, connectBox } from '@radondb/local-runtime';
 import { Interposer } from '../chaos/interposer.ts';
 import { processesOf } from '../chaos/process-check.ts';
 import { findControlPlane } from './kube/find.ts';

@@ -1,13 +1,13 @@
 /** The second half of a table restore, between two bare servers. The live one has a consumer of `shop`. */
 import assert from 'node:assert/strict';
+import type { MysqlInstallation } from '@radondb/binaries';
 import { definerAccount } from '@radondb/mysql/accounts';
-import type { MysqlInstallation } from '@radondb/tools';
 import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
-import { removeStaging } from '../../transfer/src/tables/leftovers.ts';
-import { takeTurn } from '../../transfer/src/tables/live.ts';
-import { type Outcome, Placement } from '../../transfer/src/tables/placement.ts';
-import { Transfer } from '../../transfer/src/tables/transfer.ts';
-import { wantedOf } from '../../transfer/src/tables/wanted.ts';
+import { removeStaging } from '../../lib/transfer/src/tables/leftovers.ts';
+import { takeTurn } from '../../lib/transfer/src/tables/live.ts';
+import { type Outcome, Placement } from '../../lib/transfer/src/tables/placement.ts';
+import { Transfer } from '../../lib/transfer/src/tables/transfer.ts';
+import { wantedOf } from '../../lib/transfer/src/tables/wanted.ts';
 import { NEVER, type SandboxMember } from './mysqld-sandbox.ts';
 import { openSingleServer } from './single-server.ts';
 

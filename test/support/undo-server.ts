@@ -1,11 +1,11 @@
 /** A real mysqld with an archive, on which a test writes transactions and undoes them. */
 import type { UndoSelection } from '@radondb/api/agent-protocol';
 import { subtractGtids } from '@radondb/api/gtid';
+import type { MysqlInstallation } from '@radondb/binaries';
 import { ByteConnection } from '@radondb/mysql/client';
-import type { MysqlInstallation } from '@radondb/tools';
 import { applierAccount } from '../../agent/src/mysqld/applier-account.ts';
 import { mysqldLayout } from '../../agent/src/mysqld/layout.ts';
-import { type UndoPlace, undoTransactions } from '../../backup/src/undo/index.ts';
+import { type UndoPlace, undoTransactions } from '../../lib/backup/src/undo/index.ts';
 import { openBackedUpServer } from './backed-up-server.ts';
 import { NEVER, type SandboxMember } from './mysqld-sandbox.ts';
 

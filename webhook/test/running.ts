@@ -7,7 +7,7 @@ import {
   type SecretData,
 } from '@radondb/kube/webhook-certificates';
 import type { KeyAndCertificate } from '@radondb/kube/x509';
-import { secretAfter } from '../../kube/src/webhook-certificates/apply-step.ts';
+import { secretAfter } from '../../lib/kube/src/webhook-certificates/apply-step.ts';
 import { TlsHolder } from '../src/certificates/tls-source.ts';
 import { type RunningWebhook, startWebhook, type WebhookOptions } from '../src/server.ts';
 

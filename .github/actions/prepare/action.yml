@@ -30,7 +30,7 @@ runs:
       id: tools
       with:
         path: ~/.cache/radondb-mysql
-        key: tools-${{ hashFiles('.ci/install', 'tools/src/**', 'tools/kube/**', 'tools/*.lock.json') }}
+        key: tools-${{ hashFiles('.ci/install', 'lib/binaries/src/**', 'lib/binaries/kube/**', 'lib/binaries/*.lock.json') }}
     - run: .ci/install
       shell: bash
     # The tools are saved before the tests, so that a failed test does not cost another build.

@@ -3,9 +3,9 @@ import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
 import fc from 'fast-check';
-import { FULL_PACKET } from '../../../proxy/src/protocol/flags.ts';
-import { packetOf } from '../../../proxy/src/protocol/packet-reader.ts';
-import { ERRORS, Refusal } from '../../../proxy/src/protocol/refusal.ts';
+import { FULL_PACKET } from '../../../lib/proxy/src/protocol/flags.ts';
+import { packetOf } from '../../../lib/proxy/src/protocol/packet-reader.ts';
+import { ERRORS, Refusal } from '../../../lib/proxy/src/protocol/refusal.ts';
 import { packetsOf } from '../../src/binlog-endpoint/archive-source.ts';
 import { EventScanner } from '../../src/binlog-endpoint/event-scanner.ts';
 

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { dumpRequest } from '@radondb/mysql/binlog';
 import fc from 'fast-check';
-import { queryPayload } from '../../../proxy/src/protocol/commands.ts';
-import { CLIENT_QUERY_ATTRIBUTES } from '../../../proxy/src/protocol/flags.ts';
+import { queryPayload } from '../../../lib/proxy/src/protocol/commands.ts';
+import { CLIENT_QUERY_ATTRIBUTES } from '../../../lib/proxy/src/protocol/flags.ts';
 import { grantsQuery, readCommand } from '../../src/binlog-endpoint/commands.ts';
 import { readSettings, suppliers, unknownGtids } from '../../src/binlog-endpoint/supply.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { gtids } from '../../../backup/test/archiver/an-archive.ts';
+import { gtids } from '../../../lib/backup/test/archiver/an-archive.ts';
 import { planPurge, replicatingMembers } from '../../src/core/binlog-purge.ts';
 
 const MIB = 1024 ** 2;

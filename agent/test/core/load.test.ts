@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { backendsFor, stillServed } from '../../../proxy/src/backend.ts';
+import { backendsFor, stillServed } from '../../../lib/proxy/src/backend.ts';
 import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from '../../src/core/load.ts';
 
 const sample = (second: number, activeSessions: number): LoadSample => ({

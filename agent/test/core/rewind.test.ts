@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
-import { LogBuilder, OTHER_UUID, UUID } from '../../../mysql/test/binlog/log-builder.ts';
+import { LogBuilder, OTHER_UUID, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
 import { decideRewind, type RewindDecision, whyNotRewound } from '../../src/core/rewind.ts';
 import { mysqldLayout } from '../../src/mysqld/layout.ts';
 import { readRewindFacts } from '../../src/mysqld/rewind.ts';

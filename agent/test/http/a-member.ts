@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test';
 import type { HealthStream, PeerEndpoint, TlsFilePaths } from '@radondb/agent-client';
 import type { MemberHealth, MemberReport, PromiseAnswer, PromiseRequest } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
-import { RouteTable } from '../../../proxy/src/route-table.ts';
+import { RouteTable } from '../../../lib/proxy/src/route-table.ts';
 import { type AgentHandlers, createAgentApi } from '../../src/http/agent-api.ts';
 import { type Listener, listenHttps } from '../../src/http/listen.ts';
 

@@ -9,9 +9,9 @@ import {
   type TlsFilePaths,
 } from '@radondb/agent-client';
 import type { MemberReport, PromiseAnswer, Route } from '@radondb/api';
-import { createProxy } from '../../../proxy/src/proxy.ts';
-import { RouteTable } from '../../../proxy/src/route-table.ts';
-import { aRoute, SILENT, until } from '../../../proxy/test/fakes.ts';
+import { createProxy } from '../../../lib/proxy/src/proxy.ts';
+import { RouteTable } from '../../../lib/proxy/src/route-table.ts';
+import { aRoute, SILENT, until } from '../../../lib/proxy/test/fakes.ts';
 import { A_PROMISE_REQUEST, aHealth, aMember, aPromise, aReport, HOST } from './a-member.ts';
 import { Authority, NO_OPENSSL } from './certificates.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, get, type ServerResponse } from 'node:http';
 import { type TestContext, test } from 'node:test';
-import { RouteTable } from '../../../proxy/src/route-table.ts';
-import { aRoute, HOST, until } from '../../../proxy/test/fakes.ts';
+import { RouteTable } from '../../../lib/proxy/src/route-table.ts';
+import { aRoute, HOST, until } from '../../../lib/proxy/test/fakes.ts';
 import { streamRoutes } from '../../src/http/route-stream.ts';
 
 async function aStream(t: TestContext) {

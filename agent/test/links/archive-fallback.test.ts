@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { aFolder } from '../../../backup/test/archiver/an-archive.ts';
+import { aFolder } from '../../../lib/backup/test/archiver/an-archive.ts';
 import { ArchiveFallback } from '../../src/links/archive-fallback.ts';
 
 const WRITER = { clusterId: 'east', term: 1, epoch: 1, uuid: '', base: '' };

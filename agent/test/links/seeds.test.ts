@@ -8,8 +8,8 @@ import {
   gtids,
   TIMELINE,
   WRITER,
-} from '../../../backup/test/archiver/an-archive.ts';
-import { aJob, aManifest, storeBackup } from '../../../backup/test/backups/a-backup.ts';
+} from '../../../lib/backup/test/archiver/an-archive.ts';
+import { aJob, aManifest, storeBackup } from '../../../lib/backup/test/backups/a-backup.ts';
 import { Seeds } from '../../src/links/seeds.ts';
 import { isOutOfSpace } from '../../src/member/repair/free-disk-space.ts';
 import { seedSources } from '../../src/member/repair/site-seed.ts';

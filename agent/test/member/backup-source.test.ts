@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { gtids } from '../../../backup/test/archiver/an-archive.ts';
+import { gtids } from '../../../lib/backup/test/archiver/an-archive.ts';
 import { checkBackup } from '../../src/member/primary/backup-source.ts';
 
 test('a copy is not published if its donor has been found to differ meanwhile', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { gtids } from '../../../backup/test/archiver/an-archive.ts';
+import { gtids } from '../../../lib/backup/test/archiver/an-archive.ts';
 import { PrimaryState } from '../../src/member/primary/state.ts';
 import { readWatermark, recordLastWatermark } from '../../src/member/primary/watermark.ts';
 

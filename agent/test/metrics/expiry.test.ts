@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryFolder } from '../../../box/test/temporary-folder.ts';
-import { issueAuthority } from '../../../kube/src/x509/issue.ts';
-import { SILENT } from '../../../proxy/test/fakes.ts';
+import { issueAuthority } from '../../../lib/kube/src/x509/issue.ts';
+import { temporaryFolder } from '../../../lib/local-runtime/test/temporary-folder.ts';
+import { SILENT } from '../../../lib/proxy/test/fakes.ts';
 import { ServerMetrics } from '../../src/metrics/server-metrics.ts';
 
 test("the expiry of the site link's certificate is exported", async (t) => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
-import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
+import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
 import { saveEvidence } from '../../src/mysqld/evidence.ts';
 import { type MysqldLayout, mysqldLayout } from '../../src/mysqld/layout.ts';
 import { pruneEvidence } from '../../src/tasks/evidence-retention.ts';

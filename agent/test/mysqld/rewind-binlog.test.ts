@@ -6,7 +6,7 @@ import { suite, type TestContext, test } from 'node:test';
 import { type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
 import { scanBinlog } from '@radondb/mysql/binlog';
 import { rolledBackIn } from '@radondb/mysql/server';
-import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
+import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
 import { type MysqldLayout, mysqldLayout } from '../../src/mysqld/layout.ts';
 import {
   failRewind,

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { LogBuilder } from '../../../mysql/test/binlog/log-builder.ts';
+import { LogBuilder } from '../../../lib/mysql/test/binlog/log-builder.ts';
 import { whyUnsound } from '../../src/mysqld/recovery-check.ts';
 import { StartMarker } from '../../src/mysqld/start-marker.ts';
 

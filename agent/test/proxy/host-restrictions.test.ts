@@ -5,11 +5,11 @@ import { PeerRefusedError } from '@radondb/agent-client';
 import { admits, NEUTRAL_ADDRESS } from '@radondb/api';
 import { RELAY_PORT } from '@radondb/api/agent-protocol';
 import fc from 'fast-check';
-import { approach } from '../../../proxy/src/backend.ts';
-import { HostRestrictions } from '../../../proxy/src/host-restrictions.ts';
-import { createProxy } from '../../../proxy/src/proxy.ts';
-import { RouteTable } from '../../../proxy/src/route-table.ts';
-import { aMysql, PASSWORD, USER } from '../../../proxy/test/fake-mysql.ts';
+import { approach } from '../../../lib/proxy/src/backend.ts';
+import { HostRestrictions } from '../../../lib/proxy/src/host-restrictions.ts';
+import { createProxy } from '../../../lib/proxy/src/proxy.ts';
+import { RouteTable } from '../../../lib/proxy/src/route-table.ts';
+import { aMysql, PASSWORD, USER } from '../../../lib/proxy/test/fake-mysql.ts';
 import {
   aClient,
   aDeadTarget,
@@ -18,7 +18,7 @@ import {
   HOST,
   SILENT,
   until,
-} from '../../../proxy/test/fakes.ts';
+} from '../../../lib/proxy/test/fakes.ts';
 import mysql from '../../../test/support/mysql2.ts';
 import { startRelay } from '../../src/proxy/relay.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { scanRelayLogs } from '@radondb/mysql/binlog';
 import fc from 'fast-check';
-import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
+import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
 import { CHECKPOINT_FILE, checkpointText, identityOf } from '../../src/relay-gate/protocol.ts';
 import { markComplete, repairRelayLog } from '../../src/relay-gate/recover.ts';
 import { aDataFolder } from './a-folder.ts';

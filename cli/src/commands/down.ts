@@ -9,7 +9,7 @@ import {
   findHolder,
   isDataFolder,
   waitForEnd,
-} from '@radondb/box';
+} from '@radondb/local-runtime';
 import { BoxFailedError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOG_TYPES } from '@radondb/api/logs';
-import { clusterLayout, memberLayout } from '@radondb/box';
+import { clusterLayout, memberLayout } from '@radondb/local-runtime';
 import { NotFoundError } from '@radondb/runtime/command';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';

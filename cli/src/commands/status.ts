@@ -9,7 +9,7 @@ import {
   isDataFolder,
   readAppliedSpec,
   readLastStatus,
-} from '@radondb/box';
+} from '@radondb/local-runtime';
 import { NotFoundError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, layoutOf } from '../context.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { connectBox, upgradeWarnings } from '@radondb/box';
+import { connectBox, upgradeWarnings } from '@radondb/local-runtime';
 import { messageOf } from '@radondb/runtime';
 import { Command, Option } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';

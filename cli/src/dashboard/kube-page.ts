@@ -1,8 +1,8 @@
 /** Serves the status page for the clusters of a Kubernetes namespace, with the user's permissions. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MEMBER_PORTS } from '@radondb/api';
-import type { ClusterView } from '@radondb/box';
-import { fetchMetrics, type PageSource, serveStatusPage } from '@radondb/box/page';
+import type { ClusterView } from '@radondb/local-runtime';
+import { fetchMetrics, type PageSource, serveStatusPage } from '@radondb/local-runtime/page';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { PortInUseError } from '@radondb/runtime/command';
 import { getCluster, listClusters } from '../kube/clusters.ts';

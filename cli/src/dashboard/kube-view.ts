@@ -1,7 +1,7 @@
 /** What the status page shows of a cluster of which only the API object is known. Pure. */
 import type { FailoverRecord, MysqlCluster } from '@radondb/api';
 import type { FailoverStatus } from '@radondb/api/v1';
-import type { ClusterView } from '@radondb/box';
+import type { ClusterView } from '@radondb/local-runtime';
 
 export function kubeView(cluster: MysqlCluster): ClusterView {
   const failovers = (cluster.status?.failovers ?? []).toReversed().map(recordOf);

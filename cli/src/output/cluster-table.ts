@@ -7,7 +7,7 @@ import {
 } from '@radondb/api';
 import { escapeLines, printable } from '@radondb/api/logs';
 import { isMigrating } from '@radondb/api/status';
-import type { ClusterView, MemberView } from '@radondb/box';
+import type { ClusterView, MemberView } from '@radondb/local-runtime';
 import type { Terminal } from '../terminal.ts';
 import { abnormalConditions } from './abnormal-conditions.ts';
 import { binlogLines } from './binlog-lines.ts';

@@ -1,4 +1,4 @@
-import { type LogLine, parseLogLine } from '@radondb/box';
+import { type LogLine, parseLogLine } from '@radondb/local-runtime';
 
 /** One line of a member's log. */
 export interface LogEntry {

@@ -10,14 +10,14 @@ import {
 import { comparedSettings } from '@radondb/api/my-cnf';
 import { formerSiteIn } from '@radondb/api/status';
 import type { Sites } from '@radondb/api/v1';
+import { isNotFound, type ObjectToWrite } from '@radondb/kube';
+import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
 import {
   copyCredentials,
   isPasswordPending,
   type PairedSite,
   pairLinkSecrets,
-} from '@radondb/box/sites';
-import { isNotFound, type ObjectToWrite } from '@radondb/kube';
-import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
+} from '@radondb/local-runtime/sites';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster, listClusters } from '../kube/clusters.ts';

@@ -1,5 +1,5 @@
 import type { Condition } from '@radondb/api';
-import type { Declared } from '@radondb/box/apply';
+import type { Declared } from '@radondb/local-runtime/apply';
 
 interface Progress {
   readonly isSettled: boolean;

@@ -1,7 +1,7 @@
 /** `up -f` on a running data folder: applies the file, and waits until it has taken effect. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { applyToRunning, type Declared, RESOURCES } from '@radondb/box/apply';
-import { createProgressPrinter } from '@radondb/tools';
+import { createProgressPrinter } from '@radondb/binaries';
+import { applyToRunning, type Declared, RESOURCES } from '@radondb/local-runtime/apply';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';

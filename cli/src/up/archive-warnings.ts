@@ -1,7 +1,7 @@
 import { glob, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ARCHIVE_INCOMPLETE_FILE } from '@radondb/api/agent-protocol';
-import type { BoxLayout } from '@radondb/box';
+import type { BoxLayout } from '@radondb/local-runtime';
 
 /** What the primaries of stopped local clusters could not archive. */
 export async function archiveWarnings({ clusters }: BoxLayout): Promise<string[]> {

@@ -1,6 +1,6 @@
 /** The clusters that `up` starts: those of the user's file, or the sample. */
 import { fileURLToPath } from 'node:url';
-import { findMysqld } from '@radondb/tools';
+import { findMysqld } from '@radondb/binaries';
 import { type ClusterFile, readClusterFile } from '../manifest-file.ts';
 
 export const SAMPLE = fileURLToPath(

@@ -1,5 +1,5 @@
 import { isMigrating } from '@radondb/api/status';
-import { type BoxLayout, type ClusterView, clusterLayout } from '@radondb/box';
+import { type BoxLayout, type ClusterView, clusterLayout } from '@radondb/local-runtime';
 import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument, quote } from '../context.ts';
 

@@ -8,7 +8,7 @@ import {
   heldMessage,
   openDataFolder,
   reasonsNotReady,
-} from '@radondb/box';
+} from '@radondb/local-runtime';
 import { commandName, HeldError } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';

@@ -1,4 +1,4 @@
-import type { ClusterView } from '@radondb/box';
+import type { ClusterView } from '@radondb/local-runtime';
 
 /** What members said when they failed. One that tries again says so no more, and yet it is what a person has to know. */
 export interface FailureMemory {

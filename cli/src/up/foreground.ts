@@ -5,7 +5,7 @@ import {
   type ClusterView,
   reasonsNotReady,
   startBox,
-} from '@radondb/box';
+} from '@radondb/local-runtime';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
 import { withLocalAdvice } from '../local-commands.ts';

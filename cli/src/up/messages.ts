@@ -1,4 +1,4 @@
-import type { ClusterView } from '@radondb/box';
+import type { ClusterView } from '@radondb/local-runtime';
 
 /** What a detached box tells the command that started it, while that one waits. */
 export type DaemonMessage =

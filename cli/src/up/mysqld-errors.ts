@@ -4,7 +4,7 @@ import {
   clusterLayout,
   lastLines,
   memberLayout,
-} from '@radondb/box';
+} from '@radondb/local-runtime';
 
 const MOST_LINES = 3;
 /** Every start says so of each plugin that is there already (MY-013180, MY-010736): a start that is under way has said nothing else yet. */

@@ -1,5 +1,5 @@
-import { findTools, openDataFolder } from '@radondb/box';
-import { createProgressPrinter } from '@radondb/tools';
+import { createProgressPrinter } from '@radondb/binaries';
+import { findTools, openDataFolder } from '@radondb/local-runtime';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 
 /** Downloads a missing MySQL, so that the sample can take the series that was available. */

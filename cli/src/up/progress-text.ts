@@ -1,4 +1,4 @@
-import type { ToolProgress } from '@radondb/box';
+import type { ToolProgress } from '@radondb/local-runtime';
 
 /** One line about what is being fetched. */
 export function progressText(progress: ToolProgress): string {

@@ -1,5 +1,5 @@
 import { isTrue, localName } from '@radondb/api';
-import type { BoxLayout, ClusterView } from '@radondb/box';
+import type { BoxLayout, ClusterView } from '@radondb/local-runtime';
 import type { Context } from '../context.ts';
 import { clusterLines } from '../output/cluster-table.ts';
 import { createScreen } from '../output/screen.ts';

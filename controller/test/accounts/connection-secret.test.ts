@@ -4,7 +4,7 @@ import { applyUserDefaults } from '@radondb/api';
 import { ApiError } from '@radondb/kube';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
 import fc from 'fast-check';
-import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
+import { Crash, forEachCrashPoint } from '../../../lib/kube/test/support/crashing-client.ts';
 import { connectionTexts } from '../../src/kinds/accounts/user/connection-secret.ts';
 import { conditionsOf, DONE, messageOf, World } from './world.ts';
 

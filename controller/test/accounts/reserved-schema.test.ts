@@ -5,7 +5,7 @@ import {
   validateMysqlDatabase,
   validateMysqlDatabaseUpdate,
 } from '@radondb/api';
-import { aDatabase } from '../../../api/test/builders.ts';
+import { aDatabase } from '../../../lib/api/test/builders.ts';
 import { planDatabase } from '../../src/kinds/accounts/database/plan.ts';
 import { FINALIZER } from '../../src/kinds/accounts/plan.ts';
 

@@ -7,7 +7,7 @@ import {
   type Source,
   type StoreEvent,
 } from '@radondb/kube';
-import { type IndexFunctions, ObjectStore } from '../../../kube/src/reflector/object-store.ts';
+import { type IndexFunctions, ObjectStore } from '../../../lib/kube/src/reflector/object-store.ts';
 import {
   DATABASE_INDICES,
   mysqlDatabaseSources,

@@ -25,8 +25,8 @@ import {
   PODS,
   SECRETS,
 } from '@radondb/kube/resources';
-import { type IndexFunctions, ObjectStore } from '../../../kube/src/reflector/object-store.ts';
-import { aFakeApi, silent, type TestApi } from '../../../kube/test/support/builders.ts';
+import { type IndexFunctions, ObjectStore } from '../../../lib/kube/src/reflector/object-store.ts';
+import { aFakeApi, silent, type TestApi } from '../../../lib/kube/test/support/builders.ts';
 import { createMysqlDatabaseReconcile } from '../../src/kinds/accounts/database/reconcile.ts';
 import type { AccountEventReason } from '../../src/kinds/accounts/reasons.ts';
 import {

@@ -10,7 +10,7 @@ import {
   MYSQL_CLUSTERS,
   NAMESPACES,
 } from '@radondb/kube/resources';
-import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
+import { Crash, forEachCrashPoint } from '../../../lib/kube/test/support/crashing-client.ts';
 import { conditionsOf, messageOf } from '../accounts/world.ts';
 import { BackupWorld, named, STORE } from './world.ts';
 

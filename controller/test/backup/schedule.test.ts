@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BACKUP_SCHEDULES, MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
+import { Crash, forEachCrashPoint } from '../../../lib/kube/test/support/crashing-client.ts';
 import { conditionsOf } from '../accounts/world.ts';
 import { BackupWorld, named, STORE } from './world.ts';
 

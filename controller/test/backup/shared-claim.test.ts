@@ -9,7 +9,7 @@ import {
   MYSQL_CLUSTERS,
   PERSISTENT_VOLUMES,
 } from '@radondb/kube/resources';
-import { silent } from '../../../kube/test/support/builders.ts';
+import { silent } from '../../../lib/kube/test/support/builders.ts';
 import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
 import { BackupWorld, named, STORE } from './world.ts';
 

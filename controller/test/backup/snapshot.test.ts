@@ -12,8 +12,8 @@ import {
   VOLUME_SNAPSHOTS as SNAPSHOTS,
 } from '@radondb/kube/resources';
 import { Registry } from 'prom-client';
-import { silent } from '../../../kube/test/support/builders.ts';
-import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
+import { silent } from '../../../lib/kube/test/support/builders.ts';
+import { Crash, forEachCrashPoint } from '../../../lib/kube/test/support/crashing-client.ts';
 import { registerBackupMetrics } from '../../src/kinds/backup/metrics.ts';
 import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
 import { expiredSnapshots } from '../../src/kinds/backup/snapshot-plan.ts';

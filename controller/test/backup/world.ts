@@ -10,8 +10,8 @@ import {
   NAMESPACES,
   PODS,
 } from '@radondb/kube/resources';
-import { ObjectStore } from '../../../kube/src/reflector/object-store.ts';
-import { aFakeApi, silent } from '../../../kube/test/support/builders.ts';
+import { ObjectStore } from '../../../lib/kube/src/reflector/object-store.ts';
+import { aFakeApi, silent } from '../../../lib/kube/test/support/builders.ts';
 import { ClusterBackups } from '../../src/kinds/backup/cluster-backups.ts';
 import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
 import { createScheduleReconcile } from '../../src/kinds/backup-schedule/kind.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { validateMysqlCluster } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
-import { parseManifest } from '../../../api/src/validate/manifest.ts';
+import { parseManifest } from '../../../lib/api/src/validate/manifest.ts';
 import { podFacts } from '../../src/kinds/cluster/pod-facts.ts';
 import { networkPolicy } from '../../src/kinds/cluster/resources/network-policy.ts';
 import { podTemplate, revisionOf } from '../../src/kinds/cluster/resources/pod-template.ts';

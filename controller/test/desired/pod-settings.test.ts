@@ -4,7 +4,7 @@ import {
   RESERVED_CONTAINER,
   RESERVED_VARIABLE,
   RESERVED_VOLUME,
-} from '../../../api/src/validate/pod-settings.ts';
+} from '../../../lib/api/src/validate/pod-settings.ts';
 import { planObjects } from '../../src/kinds/cluster/plan-objects.ts';
 import { podFacts } from '../../src/kinds/cluster/pod-facts.ts';
 import { clusterConfig } from '../../src/kinds/cluster/resources/config-map.ts';

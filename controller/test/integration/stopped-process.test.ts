@@ -3,12 +3,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { holderOf } from '../../../kube/test/support/candidate.ts';
-import { eventually } from '../../../kube/test/support/eventually.ts';
-import { FakeApiServer } from '../../../kube/test/support/fake-api-server.ts';
+import { holderOf } from '../../../lib/kube/test/support/candidate.ts';
+import { eventually } from '../../../lib/kube/test/support/eventually.ts';
+import { FakeApiServer } from '../../../lib/kube/test/support/fake-api-server.ts';
 
 const CANDIDATE = fileURLToPath(
-  new URL('../../../kube/test/support/candidate-process.ts', import.meta.url),
+  new URL('../../../lib/kube/test/support/candidate-process.ts', import.meta.url),
 );
 const DEADLINE_MS = 60_000;
 

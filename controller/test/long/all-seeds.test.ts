@@ -3,6 +3,6 @@ process.env['WATCH_CUTS'] ??= '10000';
 process.env['ROLLOUT_RUNS'] ??= '40';
 process.env['STORAGE_RUNS'] ??= '60';
 await import('../../../scripts/src/testing/seed-properties.ts');
-await import('../../../kube/test/cut-watches.test.ts');
+await import('../../../lib/kube/test/cut-watches.test.ts');
 await import('../mysql-cluster/rollout-properties.test.ts');
 await import('../storage/deletion-properties.test.ts');

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiError } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
-import { randomFrom } from '../../../kube/test/support/random.ts';
+import { randomFrom } from '../../../lib/kube/test/support/random.ts';
 import { reconcileOnce } from '../mysql-cluster/reconcile-once.ts';
 import { aClusterWithVolumes, deletions, isAtRest, PARTS } from './storage-world.ts';
 

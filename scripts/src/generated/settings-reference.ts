@@ -11,7 +11,7 @@ export function renderSettingsReference(): string {
   const { dynamic, restart } = splitConfigAsOldAgent(
     Object.fromEntries([...DYNAMIC_VARIABLES].map((name) => [name, ''])),
   );
-  return `<!-- Generated from api/src/my-cnf by npm run generate. -->
+  return `<!-- Generated from lib/api/src/my-cnf by npm run generate. -->
 
 # MySQL settings
 

@@ -1,7 +1,7 @@
 /** The layer beneath node: shared libraries, certificates of authorities, a user. No shell, no package manager, nothing setuid. */
 import { readdir, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DebianArchitecture, LockedPackage } from '@radondb/tools';
+import type { DebianArchitecture, LockedPackage } from '@radondb/binaries';
 import { CERTIFICATES, LIBRARIES, LOADERS, NONROOT } from './product.ts';
 import { file, link, type Node, type Tree, treeOf } from './tree.ts';
 

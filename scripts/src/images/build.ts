@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { DebianArchitecture } from '@radondb/tools';
-import { type Bundle, bundleProgram } from '@radondb/tools/bundle';
-import { userCacheDir } from '@radondb/tools/cache';
+import type { DebianArchitecture } from '@radondb/binaries';
+import { type Bundle, bundleProgram } from '@radondb/binaries/bundle';
+import { userCacheDir } from '@radondb/binaries/cache';
 import { baseTree } from './base-layer.ts';
 import { type DebianOptions, withDebianRoot } from './debian.ts';
 import { type Layer, layerOf } from './layer.ts';

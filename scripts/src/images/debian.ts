@@ -15,8 +15,8 @@ import {
   readAptSources,
   unpackAll,
   updateLists,
-} from '@radondb/tools';
-import { createWorkDir } from '@radondb/tools/cache';
+} from '@radondb/binaries';
+import { createWorkDir } from '@radondb/binaries/cache';
 import { ImageInputError } from './lock.ts';
 import { DEBIAN_PACKAGES, DEBIAN_SUITE } from './product.ts';
 

@@ -1,6 +1,6 @@
 /** What the images are made of besides this repository and package-lock.json: names and digests, checked in. */
 import { readFile } from 'node:fs/promises';
-import type { DebianArchitecture, LockedPackage } from '@radondb/tools';
+import type { DebianArchitecture, LockedPackage } from '@radondb/binaries';
 
 export interface ImagesLock {
   readonly format: 1;

@@ -7,7 +7,7 @@ import {
   type DebianArchitecture,
   ToolMissingError,
   thisArchitecture,
-} from '@radondb/tools';
+} from '@radondb/binaries';
 import { type Built, buildImages, productVersion, ROOT } from './build.ts';
 import { tarOfFiles } from './layer.ts';
 import { ImageInputError } from './lock.ts';

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type DebianArchitecture, runCommand, thisArchitecture } from '@radondb/tools';
-import { createWorkDir } from '@radondb/tools/cache';
+import { type DebianArchitecture, runCommand, thisArchitecture } from '@radondb/binaries';
+import { createWorkDir } from '@radondb/binaries/cache';
 import { ImageInputError, type ImagesLock } from './lock.ts';
 
 export interface NodeSource {

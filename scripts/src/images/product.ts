@@ -1,8 +1,8 @@
 /** What the images are: the one list that the builder, the Dockerfile and the tests read. */
 
 import { DEFAULT_REGISTRY } from '@radondb/api';
-import type { DebianArchitecture } from '@radondb/tools';
-import { AGENT_PROGRAMS, type Program } from '@radondb/tools/bundle';
+import type { DebianArchitecture } from '@radondb/binaries';
+import { AGENT_PROGRAMS, type Program } from '@radondb/binaries/bundle';
 
 export interface ImageSpec {
   readonly name: 'operator' | 'agent';
@@ -41,7 +41,7 @@ export const AGENT: ImageSpec = {
   repository: `${DEFAULT_REGISTRY}/mysql-agent`,
   title: 'RadonDB MySQL agent',
   description: 'Copies node and the agent into a volume, for the container of a stock MySQL image.',
-  programs: [...AGENT_PROGRAMS, { source: 'proxy/src/standalone/main.ts', file: 'proxy.mjs' }],
+  programs: [...AGENT_PROGRAMS, { source: 'lib/proxy/src/standalone/main.ts', file: 'proxy.mjs' }],
   entrypoint: [NODE, `${FOLDER}/install.mjs`],
   cmd: ['/payload'],
 };

@@ -2,7 +2,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type DebianArchitecture, findOnPath, runCommand } from '@radondb/tools';
+import { type DebianArchitecture, findOnPath, runCommand } from '@radondb/binaries';
 import { ImageInputError } from './lock.ts';
 import type { LayoutEntry } from './oci.ts';
 import { IMAGES } from './product.ts';

@@ -1,6 +1,6 @@
 /** What is in an image or an npm package, as CycloneDX 1.6 (https://cyclonedx.org/docs/1.6/json). No time and no random number: the same image has the same one. */
 import { basename } from 'node:path';
-import type { LockedPackage } from '@radondb/tools';
+import type { LockedPackage } from '@radondb/binaries';
 import type { NpmPackage } from './npm-packages.ts';
 import type { ImageSpec } from './product.ts';
 

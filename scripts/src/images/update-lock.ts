@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ARCHITECTURES, type LockedPackage } from '@radondb/tools';
-import { userCacheDir } from '@radondb/tools/cache';
+import { ARCHITECTURES, type LockedPackage } from '@radondb/binaries';
+import { userCacheDir } from '@radondb/binaries/cache';
 import { ROOT } from './build.ts';
 import { currentPackages } from './debian.ts';
 import { IMAGES_LOCK, type ImagesLock } from './lock.ts';

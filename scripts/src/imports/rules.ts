@@ -25,11 +25,12 @@ export function importProblems(sources: ReadonlyMap<string, string>, allowed: Al
   const unused = new Set([...allowed].flatMap(([from, all]) => all.map((to) => `${from} ${to}`)));
   const folders: FolderImports = new Map();
   for (const [file, text] of sources) {
-    const [own = ''] = file.split('/');
+    const [folder = ''] = file.split('/src/');
+    const own = posix.basename(folder);
     for (const [, specifier = ''] of text.matchAll(IMPORT)) {
       const other = /^@radondb\/([^/]+)/.exec(specifier)?.[1];
       const target = posix.join(posix.dirname(file), specifier);
-      if (other === undefined && target.startsWith(`${own}/`)) record(folders, file, target);
+      if (other === undefined && target.startsWith(`${folder}/`)) record(folders, file, target);
       else if (other === undefined) problems.push(`${file}: import ${specifier} by package name`);
       else if (allowed.get(own)?.includes(other)) unused.delete(`${own} ${other}`);
       else problems.push(`${file}: ARCHITECTURE.md does not allow ${own} to import ${other}`);

@@ -1,7 +1,7 @@
 /** The files and the commit of this checkout. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCommand } from '@radondb/tools';
+import { runCommand } from '@radondb/binaries';
 import { ROOT } from '../images/build.ts';
 import { ReleaseError } from './checks.ts';
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { DEFAULT_REGISTRY } from '@radondb/api';
-import { ARCHITECTURES } from '@radondb/tools';
+import { ARCHITECTURES } from '@radondb/binaries';
 import { buildImages, ROOT } from '../images/build.ts';
 import { tarOfFiles } from '../images/layer.ts';
 import { type BuiltImage, layoutEntries, layoutFiles } from '../images/oci.ts';

@@ -5,7 +5,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { DEFAULT_REGISTRY } from '@radondb/api';
-import { ToolMissingError, thisArchitecture } from '@radondb/tools';
+import { ToolMissingError, thisArchitecture } from '@radondb/binaries';
 import { findStale } from '../generated/generator.ts';
 import { GENERATORS } from '../generators.ts';
 import { productVersion, ROOT } from '../images/build.ts';

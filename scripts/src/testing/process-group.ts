@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { killGroup } from '@radondb/tools';
+import { killGroup } from '@radondb/binaries';
 
 export type Ended = {
   readonly code: number | null;

@@ -1,7 +1,7 @@
 /** `npm run test:report`: prints the saved results, and runs no test. */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { runCommand } from '@radondb/tools';
+import { runCommand } from '@radondb/binaries';
 import { applyFilters } from './arguments.ts';
 import { openGate } from './gate.ts';
 import { GATE_OPTIONS, gateOptions, type Shard } from './gate-options.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
-import { ARCHITECTURES } from '@radondb/tools';
+import { ARCHITECTURES } from '@radondb/binaries';
 import fc from 'fast-check';
 import { layerOf } from '../../src/images/layer.ts';
 import { ImageInputError } from '../../src/images/lock.ts';

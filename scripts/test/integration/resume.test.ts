@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { appendFileSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { CommandResult } from '@radondb/tools';
+import type { CommandResult } from '@radondb/binaries';
 import { eventually } from '../../../test/support/wait.ts';
 import { endLeftovers } from '../../src/testing/leftovers.ts';
 import { readAttempts } from '../../src/testing/result-files.ts';

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findKubeParts, runCommand } from '@radondb/tools';
+import { findKubeParts, runCommand } from '@radondb/binaries';
 import { parse } from 'yaml';
-import { startProcess } from '../../../box/src/kube/kube-process.ts';
-import { KUBE_PARTS, type KubePartName } from '../../../tools/src/kube/parts.ts';
-import { PINS_DIR } from '../../../tools/src/kube/pins.ts';
+import { KUBE_PARTS, type KubePartName } from '../../../lib/binaries/src/kube/parts.ts';
+import { PINS_DIR } from '../../../lib/binaries/src/kube/pins.ts';
+import { startProcess } from '../../../lib/local-runtime/src/kube/kube-process.ts';
 import type { NodeCluster } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 

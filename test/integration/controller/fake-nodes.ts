@@ -19,7 +19,7 @@ import {
   ROLE_LABEL,
 } from '@radondb/api';
 import { parseMembersRequest, parseRebuildRequest } from '@radondb/api/agent-protocol';
-import { parseFenceRequest } from '../../../api/src/agent-protocol/fence.ts';
+import { parseFenceRequest } from '../../../lib/api/src/agent-protocol/fence.ts';
 import type { ControlPlane } from '../../support/kube/control-plane.ts';
 import { apiCall, type Json } from './api-call.ts';
 

@@ -3,9 +3,9 @@ import { describe, it } from 'node:test';
 import { GLOBAL_PRIVILEGES } from '@radondb/api/v1';
 import { observeAccounts, readBinlogAccounts, readMarkedAccounts } from '@radondb/mysql/accounts';
 import { withdrawBinlogAccess } from '../../../agent/src/restore/accounts.ts';
-import { allowedGrants } from '../../../migration/src/accounts/allowed-grants.ts';
-import { objectKey } from '../../../migration/src/accounts/source-accounts.ts';
-import { checkPrivileges } from '../../../migration/src/check/server-rules.ts';
+import { allowedGrants } from '../../../lib/migration/src/accounts/allowed-grants.ts';
+import { objectKey } from '../../../lib/migration/src/accounts/source-accounts.ts';
+import { checkPrivileges } from '../../../lib/migration/src/check/server-rules.ts';
 import {
   accountsOnServers,
   aGrant,

@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { assertSameCosts } from '../../../backup/test/archiver/an-aged-archive.ts';
-import { aFolder } from '../../../backup/test/archiver/an-archive.ts';
+import { assertSameCosts } from '../../../lib/backup/test/archiver/an-aged-archive.ts';
+import { aFolder } from '../../../lib/backup/test/archiver/an-archive.ts';
 import { bundleTo } from '../../support/bundle-to.ts';
 
 const SOURCE = join(import.meta.dirname, '../../support/aged-archive-process.ts');

@@ -8,9 +8,9 @@ import { followArchive, listSegments, NO_STATE, readArchive } from '@radondb/bac
 import { openStore } from '@radondb/backup/store';
 import { BinlogTail } from '@radondb/mysql/binlog';
 import { readWatermark } from '../../../agent/src/member/primary/watermark.ts';
-import { Archiver } from '../../../backup/src/archiver/archiver.ts';
-import { archiveGtids } from '../../../backup/src/archiver/fill.ts';
-import { openSegments } from '../../../backup/src/archiver/open-segments.ts';
+import { Archiver } from '../../../lib/backup/src/archiver/archiver.ts';
+import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
+import { openSegments } from '../../../lib/backup/src/archiver/open-segments.ts';
 import { startMinio, withoutMinio } from '../../support/minio.ts';
 import mysql from '../../support/mysql2.ts';
 import { eventually, findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';

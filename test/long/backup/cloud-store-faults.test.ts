@@ -12,8 +12,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setDefaultCACertificates } from 'node:tls';
 import { pathToFileURL } from 'node:url';
 import { openStore } from '@radondb/backup/store';
-import { bundleProgram } from '@radondb/tools/bundle';
-import { aFolder, collect, inChunks } from '../../../backup/test/backups/chunks.ts';
+import { bundleProgram } from '@radondb/binaries/bundle';
+import { aFolder, collect, inChunks } from '../../../lib/backup/test/backups/chunks.ts';
 import { AGENT } from '../../../scripts/src/images/product.ts';
 import { CURRENT_ROOT } from '../../compatibility/released.ts';
 import { aGcsKey } from '../../support/cloud-stores.ts';
@@ -304,7 +304,7 @@ for (const [kind, mib] of [
 /** Workload identity exists only in pods, so it is tested with the bundles of the image. */
 async function bundledOpenStore(t) {
   const folder = await aFolder(t);
-  const stores = { source: 'backup/src/store/index.ts', file: 'stores.mjs' };
+  const stores = { source: 'lib/backup/src/store/index.ts', file: 'stores.mjs' };
   for (const program of [stores, ...AGENT.programs.filter(({ provides }) => provides)])
     await writeFile(join(folder, program.file), (await bundleProgram(CURRENT_ROOT, program)).code);
   return (await import(pathToFileURL(join(folder, stores.file)).href)).openStore;

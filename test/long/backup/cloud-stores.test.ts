@@ -9,11 +9,11 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { ContainerSASPermissions } from '@azure/storage-blob';
 import { openStore, readObject } from '@radondb/backup/store';
-import { bundleProgram } from '@radondb/tools/bundle';
-import { aJob, aManifest, idOf, storeBackup } from '../../../backup/test/backups/a-backup.ts';
-import { aFolder, inChunks } from '../../../backup/test/backups/chunks.ts';
-import { testStoreContract } from '../../../backup/test/backups/store-contract.ts';
+import { bundleProgram } from '@radondb/binaries/bundle';
 import { runCli } from '../../../cli/test/run-cli.ts';
+import { aJob, aManifest, idOf, storeBackup } from '../../../lib/backup/test/backups/a-backup.ts';
+import { aFolder, inChunks } from '../../../lib/backup/test/backups/chunks.ts';
+import { testStoreContract } from '../../../lib/backup/test/backups/store-contract.ts';
 import { AGENT } from '../../../scripts/src/images/product.ts';
 import { CURRENT_ROOT } from '../../compatibility/released.ts';
 import { startAzurite, startFakeGcs } from '../../support/cloud-stores.ts';
@@ -112,7 +112,7 @@ test("the image's bundles of the SDKs work, and no other program contains them",
   }
   await promisify(execFile)(process.execPath, [join(image, 'install.mjs'), payload]);
   assert.equal((await readdir(payload)).filter((name) => name.startsWith('sdk-')).length, 3);
-  const stores = { source: 'backup/src/store/index.ts', file: 'stores.mjs' };
+  const stores = { source: 'lib/backup/src/store/index.ts', file: 'stores.mjs' };
   await writeFile(join(payload, stores.file), (await bundleProgram(CURRENT_ROOT, stores)).code);
   const bundled = await import(pathToFileURL(join(payload, stores.file)).href);
   for (const kind of ['azure', 'gcs']) {

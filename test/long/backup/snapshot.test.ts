@@ -11,12 +11,12 @@ import { dropDonorIdentity, readSnapshotData } from '../../../agent/src/disk/sna
 import { ensureBackupAccount } from '../../../agent/src/mysqld/backup-account.ts';
 import { readEmptiedTables } from '../../../agent/src/mysqld/emptied-tables.ts';
 import { fromOwnVolume } from '../../../agent/src/restore/snapshot.ts';
-import { hasSnapshots } from '../../../backup/src/backups/snapshots.ts';
-import { deleteBackup } from '../../../backup/src/job/delete-backup.ts';
-import { recordSnapshot } from '../../../backup/src/job/snapshot.ts';
-import { withRestoredData } from '../../../backup/src/restore/restore-data.ts';
-import { readPlan } from '../../../backup/src/restore/source.ts';
-import { VolumeStore } from '../../../backup/src/store/volume-store.ts';
+import { hasSnapshots } from '../../../lib/backup/src/backups/snapshots.ts';
+import { deleteBackup } from '../../../lib/backup/src/job/delete-backup.ts';
+import { recordSnapshot } from '../../../lib/backup/src/job/snapshot.ts';
+import { withRestoredData } from '../../../lib/backup/src/restore/restore-data.ts';
+import { readPlan } from '../../../lib/backup/src/restore/source.ts';
+import { VolumeStore } from '../../../lib/backup/src/store/volume-store.ts';
 import {
   eventually,
   findRealMysqld,

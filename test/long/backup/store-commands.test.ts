@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openStore } from '@radondb/backup/store';
-import { aJob, aManifest, idOf, storeBackup } from '../../../backup/test/backups/a-backup.ts';
-import { enableVersioning } from '../../../backup/test/backups/versioning.ts';
 import { runCli } from '../../../cli/test/run-cli.ts';
+import { aJob, aManifest, idOf, storeBackup } from '../../../lib/backup/test/backups/a-backup.ts';
+import { enableVersioning } from '../../../lib/backup/test/backups/versioning.ts';
 import { startMinio, withoutMinio } from '../../support/minio.ts';
 
 test('backups are listed and deleted without a cluster', { skip: withoutMinio }, async (t) => {

@@ -11,7 +11,7 @@ import { openStore } from '@radondb/backup/store';
 import { BEFORE_DUMP, dumpRequest } from '@radondb/mysql/binlog';
 import { ByteConnection } from '@radondb/mysql/client';
 import { endConsumerDumps } from '../../../agent/src/mysqld/binlog-account.ts';
-import { archiveGtids } from '../../../backup/src/archiver/fill.ts';
+import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
 import { startBareServer } from '../../support/bare-server.ts';
 import { consume } from '../../support/binlog-consumer.ts';
 import mysql, { type Connection } from '../../support/mysql2.ts';

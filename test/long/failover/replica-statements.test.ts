@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api';
-import { GLOBAL_PRIVILEGES, KILL_SESSION } from '../../../api/src/v1/privileges.ts';
+import { GLOBAL_PRIVILEGES, KILL_SESSION } from '../../../lib/api/src/v1/privileges.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { eventually, freeze, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
 import { adminOf, Sent } from '../../support/statement.ts';

@@ -5,8 +5,8 @@ import { after, before, describe, it } from 'node:test';
 import { SCHEMA_PRIVILEGES } from '@radondb/api/v1';
 import { definerAccount } from '@radondb/mysql/accounts';
 import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
-import { Definers } from '../../../transfer/src/import/definers.ts';
-import { Importer } from '../../../transfer/src/import/importer.ts';
+import { Definers } from '../../../lib/transfer/src/import/definers.ts';
+import { Importer } from '../../../lib/transfer/src/import/importer.ts';
 import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
 import { openSingleServer, type SingleServer } from '../../support/single-server.ts';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findKubeParts } from '@radondb/tools';
+import { findKubeParts } from '@radondb/binaries';
 import { parseAllDocuments } from 'yaml';
 import { FIRST_RELEASE, releasedRoot } from '../../compatibility/released.ts';
 import { apiCall, type Json } from '../../integration/controller/api-call.ts';

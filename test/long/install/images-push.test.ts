@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findOnPath, runCommand } from '@radondb/tools';
+import { findOnPath, runCommand } from '@radondb/binaries';
 import { parseAllDocuments } from 'yaml';
 import { readLayout } from '../../support/images/unpacked.ts';
 import { eventually } from '../../support/mysqld-sandbox.ts';

@@ -1,8 +1,8 @@
 /** Debian's index offers only the current version of a package, so every lock file gets outdated. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { thisArchitecture } from '@radondb/tools';
-import { aFolder } from '../../../backup/test/backups/chunks.ts';
+import { thisArchitecture } from '@radondb/binaries';
+import { aFolder } from '../../../lib/backup/test/backups/chunks.ts';
 import { buildImages } from '../../../scripts/src/images/build.ts';
 import { currentPackages } from '../../../scripts/src/images/debian.ts';
 import { readImagesLock } from '../../../scripts/src/images/lock.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { customResourceDefinition, KINDS } from '@radondb/api/crd';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { readCustomizations } from '../../support/argocd/customizations.ts';
 
 const skip = (await findOnPath('go', process.env)).length === 0 && 'go is not on PATH';
@@ -52,7 +52,7 @@ test('kstatus agrees with the health of every fixture, except for the listed one
     })),
   );
   const statuses = execFileSync('go', ['run', '-mod=readonly', '-trimpath', './kstatus'], {
-    cwd: new URL('../../../tools/kube/helm', import.meta.url),
+    cwd: new URL('../../../lib/binaries/kube/helm', import.meta.url),
     env: { ...process.env, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off' },
     input: JSON.stringify(fixtures.map(({ object }) => object)),
     encoding: 'utf8',

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { findKubeParts } from '@radondb/tools';
+import { findKubeParts } from '@radondb/binaries';
 import { pino } from 'pino';
-import { startApiServer } from '../../../box/src/api-server/index.ts';
+import { startApiServer } from '../../../lib/local-runtime/src/api-server/index.ts';
 import {
   type ControllerProcess,
   startController,

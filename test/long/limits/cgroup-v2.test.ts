@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { AGENT_PROGRAMS } from '@radondb/tools/bundle';
+import { AGENT_PROGRAMS } from '@radondb/binaries/bundle';
 import { bundleTo } from '../../support/bundle-to.ts';
 import { runInGuest, withoutGuest } from '../../support/guest-kernel.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';

@@ -1,6 +1,6 @@
 /**
  * The whole controller on a real kube-apiserver with everything around it failing: what was asked for comes about all the same, in the
- * order that is safe, and once. Its parts have tests of their own for each of these faults (kube/test).
+ * order that is safe, and once. Its parts have tests of their own for each of these faults (lib/kube/test).
  */
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { backupFolder, timelineFolder } from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { openBackedUpServer } from '../../support/backed-up-server.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';

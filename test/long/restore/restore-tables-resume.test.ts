@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
-import { begin, runRestore, storedRecord } from '../../../transfer/src/tables/index.ts';
-import { Turn } from '../../../transfer/src/tables/turn.ts';
-import { wantedByDatabase, wantedOf } from '../../../transfer/src/tables/wanted.ts';
+import { begin, runRestore, storedRecord } from '../../../lib/transfer/src/tables/index.ts';
+import { Turn } from '../../../lib/transfer/src/tables/turn.ts';
+import { wantedByDatabase, wantedOf } from '../../../lib/transfer/src/tables/wanted.ts';
 import { eventually, findRealMysqld, freeze } from '../../support/mysqld-sandbox.ts';
 import { openTransfer } from '../../support/table-transfer.ts';
 

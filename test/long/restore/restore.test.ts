@@ -13,8 +13,8 @@ import {
 } from '@radondb/backup/restore';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { stageData } from '../../../agent/src/restore/stage.ts';
-import { verifyBackup } from '../../../backup/src/job/verify.ts';
-import { findStatements } from '../../../backup/src/restore/find.ts';
+import { verifyBackup } from '../../../lib/backup/src/job/verify.ts';
+import { findStatements } from '../../../lib/backup/src/restore/find.ts';
 import { openBackedUpServer } from '../../support/backed-up-server.ts';
 import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { LATEST_DEFAULTS_VERSION, USER_SECTION, withDefaultConfig } from '@radondb/api';
-import { memberMyCnf } from '../../../backup/src/restore/replay-settings.ts';
+import { memberMyCnf } from '../../../lib/backup/src/restore/replay-settings.ts';
 import { startBareServer } from '../../support/bare-server.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 

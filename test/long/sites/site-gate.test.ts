@@ -9,7 +9,7 @@ import { containsGtids, EMPTY_GTIDS, parseGtidSet, subtractGtids } from '@radond
 import { openStore } from '@radondb/backup/store';
 import type { Connection } from 'mysql2/promise';
 import { LinkClient } from '../../../agent/src/links/client.ts';
-import { archiveGtids } from '../../../backup/src/archiver/fill.ts';
+import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
 import { linkedSites, serveTunnels, WRITER } from '../../support/linked-sites.ts';
 import {
   DEADLINE_MS,

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 export const ARGO_MANAGER = 'argocd-controller';
 
 /**
- * `ask` takes one request at a time (see tools/kube/gitops/argocd/evaluate.go), and throws Argo CD's errors.
+ * `ask` takes one request at a time (see lib/binaries/kube/gitops/argocd/evaluate.go), and throws Argo CD's errors.
  * @param program the file of argocd-core
  */
 export function startArgoCd(program, kubeconfig) {

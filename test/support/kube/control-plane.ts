@@ -3,7 +3,7 @@ import {
   type ControlPlaneOptions as Options,
   type ControlPlane as RunningPlane,
   startControlPlane as start,
-} from '../../../box/src/kube/control-plane.ts';
+} from '../../../lib/local-runtime/src/kube/control-plane.ts';
 import { findControlPlane } from './find.ts';
 import type { KubectlTarget } from './kubectl.ts';
 

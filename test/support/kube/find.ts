@@ -3,7 +3,7 @@ import {
   findKubeParts,
   type KubeProgram,
   LOCAL_CONTROL_PLANE,
-} from '@radondb/tools';
+} from '@radondb/binaries';
 
 /** The programs that a control plane and its tests need. */
 export type ControlPlanePrograms = Readonly<Record<(typeof CONTROL_PLANE)[number], KubeProgram>>;

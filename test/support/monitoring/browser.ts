@@ -1,4 +1,4 @@
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { chromium } from 'playwright-core';
 
 /** Debian's headless Chromium. It resolves no host names, so it reaches only loopback addresses. */

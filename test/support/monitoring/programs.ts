@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { eventually } from '../mysqld-sandbox.ts';
 
 /** The `skip` option of a test that needs these Debian programs: false when all are installed. */

@@ -1,5 +1,5 @@
 /**
- * Records real conversations for proxy/test/protocol: node --conditions=@radondb/source test/support/proxy/record.ts
+ * Records real conversations for lib/proxy/test/protocol: node --conditions=@radondb/source test/support/proxy/record.ts
  * The accounts in them lived for as long as that took.
  */
 import { spawn } from 'node:child_process';
@@ -10,7 +10,9 @@ import mysql from '../mysql2.ts';
 import { findRealMysqld, openMysqldSandbox, type SandboxMember } from '../mysqld-sandbox.ts';
 import { openTap, type Recorded } from './tap.ts';
 
-const FOLDER = fileURLToPath(new URL('../../../proxy/test/protocol/recordings/', import.meta.url));
+const FOLDER = fileURLToPath(
+  new URL('../../../lib/proxy/test/protocol/recordings/', import.meta.url),
+);
 const SET_UP = 'SET @radondb_proxy=1, session_track_state_change=ON';
 
 /** A statement and what is known after it. `border`: outside a transaction. */

@@ -10,7 +10,7 @@ import { after, before, describe, it } from 'node:test';
 import '../../../scripts/src/testing/seed-properties.ts';
 import { fileURLToPath } from 'node:url';
 import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
-import { bundleProgram } from '../../../tools/src/bundle/bundle.ts';
+import { bundleProgram } from '../../../lib/binaries/src/bundle/bundle.ts';
 import { hasMoreValues } from '../../src/http/body-bounds.ts';
 import { aReview } from '../builders.ts';
 import { fc } from '../fast-check.ts';

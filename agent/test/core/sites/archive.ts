@@ -1,7 +1,7 @@
 /** The binlog archive of one site in the model, as the lead of the other site reads it. */
 import { collectGtids } from '@radondb/api';
 import type { Span } from '@radondb/backup/archiver';
-import { isDiscarded, newestWriter } from '../../../../backup/src/archiver/discarded.ts';
+import { isDiscarded, newestWriter } from '../../../../lib/backup/src/archiver/discarded.ts';
 import { currentPrimaryship } from '../../../src/core/cluster-log.ts';
 import type { Tx } from '../model/mysql.ts';
 import type { Node } from '../model/node.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
 import type { Clock, Logger } from '@radondb/runtime';
-import { Disconnections } from '../../../../proxy/src/disconnections.ts';
+import { Disconnections } from '../../../../lib/proxy/src/disconnections.ts';
 import { waiting } from '../../../../test/support/wait.ts';
 import { Cluster } from '../../../src/cluster/cluster.ts';
 import { Lease } from '../../../src/cluster/lease.ts';

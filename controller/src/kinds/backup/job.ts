@@ -127,7 +127,7 @@ function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V
   };
 }
 
-/** A pod that runs the program of api/src/backup/job.ts. */
+/** A pod that runs the program of lib/api/src/backup/job.ts. */
 export function jobPod(
   input: Pick<JobInput, 'request' | 'cluster'> & {
     readonly pod: Parameters<typeof podSecurity>[0];

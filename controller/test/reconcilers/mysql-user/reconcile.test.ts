@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_USERS, NAMESPACES, SECRETS } from '@radondb/kube/resources';
-import { Crash, forEachCrashPoint } from '../../../../kube/test/support/crashing-client.ts';
+import { Crash, forEachCrashPoint } from '../../../../lib/kube/test/support/crashing-client.ts';
 import {
   ABANDON_AFTER_MS,
   ABANDON_ANNOTATION,

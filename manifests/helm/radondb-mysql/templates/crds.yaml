@@ -1,6 +1,6 @@
 # Generated from manifests/base and manifests/crds by npm run generate.
 {{- if .Values.crds.install }}
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -6419,7 +6419,7 @@ spec:
                   type: string
                   description: Secret that holds the credentials of the application account.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -6982,7 +6982,7 @@ spec:
                   type: string
                   description: resourceVersion of the Secret whose password is in effect.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -7239,7 +7239,7 @@ spec:
                   type: string
                   description: Name of the schema in MySQL.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -7868,7 +7868,7 @@ spec:
                       type: string
                       description: Why the last attempt failed.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -8084,7 +8084,7 @@ spec:
                   type: string
                   description: The next scheduled time.
 ---
-# Generated from api/src/v1 by npm run generate.
+# Generated from lib/api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import type { RowDataPacket } from 'mysql2/promise';
 import { declaredObjects } from '../../../support/declared-objects.ts';
 import mysql from '../../../support/mysql2.ts';

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
 import { followArchive, readArchive } from '@radondb/backup/archiver';
 import { Document, parse } from 'yaml';
-import { VolumeStore } from '../../../../backup/src/store/volume-store.ts';
+import { VolumeStore } from '../../../../lib/backup/src/store/volume-store.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../../support/radondb-command.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { openStore } from '@radondb/backup/store';
 import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
-import { readObject } from '../../../../backup/src/store/store.ts';
+import { readObject } from '../../../../lib/backup/src/store/store.ts';
 import { declaredObjects } from '../../../support/declared-objects.ts';
 import { startMinio, withoutMinio } from '../../../support/minio.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { openStore } from '@radondb/backup/store';
-import { listBackups } from '../../../../backup/src/backups/catalog.ts';
+import { listBackups } from '../../../../lib/backup/src/backups/catalog.ts';
 import { backupJobsOf } from '../../../support/backup-job.ts';
 import { type Minio, startMinio, withoutMinio } from '../../../support/minio.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';

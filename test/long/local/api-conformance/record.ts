@@ -1,5 +1,5 @@
 /** Records what a real kube-apiserver answers to every case: `node --conditions=@radondb/source record.ts`. */
-import { findKubeParts } from '@radondb/tools';
+import { findKubeParts } from '@radondb/binaries';
 import { startControlPlane } from '../../../support/kube/control-plane.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { defineKinds } from './prepare.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { boxLayout, findHolder, findOrphans } from '@radondb/box';
+import { boxLayout, findHolder, findOrphans } from '@radondb/local-runtime';
 import { whyNoControlPlane, whyNoLocalControlPlane } from '../../../support/kube/find.ts';
 import { DemoCluster } from '../../../support/radondb-command.ts';
 import { describeLocalKubernetes } from './local-kubernetes/suite.ts';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findMysqld, findOnPath } from '@radondb/tools';
-import { aFolder } from '../../../../tools/test/builders.ts';
-import { aRegistry } from '../../../../tools/test/registry/loopback.ts';
+import { findMysqld, findOnPath } from '@radondb/binaries';
+import { aFolder } from '../../../../lib/binaries/test/builders.ts';
+import { aRegistry } from '../../../../lib/binaries/test/registry/loopback.ts';
 import { officialLayers } from '../../../support/official-layout.ts';
 import { DemoCluster } from '../../../support/radondb-command.ts';
 

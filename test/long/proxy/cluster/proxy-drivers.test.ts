@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { build } from '../../../../bench/drivers/clients.ts';
 import { kubectlOf } from '../../../support/demo-kubectl.ts';
 import { allPrograms, DriverSessions, secretOf } from '../../../support/driver-sessions.ts';

@@ -87,7 +87,10 @@ describe('the standalone proxy', { skip }, () => {
       { RADONDB_LOCAL_BACKUPS: 'manual' },
       { settings: 'production', allowsPlaintext: true },
     );
-    const program = await bundleTo('proxy/src/standalone/main.ts', join(demo.folder, 'proxy.mjs'));
+    const program = await bundleTo(
+      'lib/proxy/src/standalone/main.ts',
+      join(demo.folder, 'proxy.mjs'),
+    );
     await demo.ok('up', '--detach', '--timeout', '220s');
     kubectl = await kubectlOf(demo);
     login = await demo.login();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
-import { VolumeStore } from '../../../../backup/src/store/volume-store.ts';
+import { VolumeStore } from '../../../../lib/backup/src/store/volume-store.ts';
 import { kubectlOf } from '../../../support/demo-kubectl.ts';
 import { surviveDisaster } from '../../../support/disaster.ts';
 import { withoutMinio } from '../../../support/minio.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openStore } from '@radondb/backup/store';
 import { MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
-import { enableVersioning } from '../../../../backup/test/backups/versioning.ts';
+import { enableVersioning } from '../../../../lib/backup/test/backups/versioning.ts';
 import { startMinio, withoutMinio } from '../../../support/minio.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../../support/radondb-command.ts';

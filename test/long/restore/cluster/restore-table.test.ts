@@ -6,7 +6,6 @@ import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { boxLayout, clusterNames } from '@radondb/box';
 import {
   MYSQL_CLUSTERS,
   MYSQL_USERS,
@@ -15,6 +14,7 @@ import {
   SECRETS,
   SERVICES,
 } from '@radondb/kube/resources';
+import { boxLayout, clusterNames } from '@radondb/local-runtime';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
 import { readLogin } from '../../../../cli/src/login.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findHolder } from '@radondb/box';
 import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
+import { findHolder } from '@radondb/local-runtime';
 import { layoutOf } from '../../../../cli/src/context.ts';
 import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
 import { query } from '../../../support/migration-source.ts';

@@ -7,7 +7,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { EMPTY_GTIDS, intersectGtids, parseGtidSet, unionGtids } from '@radondb/api';
 import { readArchive } from '@radondb/backup/archiver';
-import { issueLinkKeys } from '@radondb/box/sites';
 import {
   MYSQL_CLUSTERS,
   MYSQL_USERS,
@@ -15,7 +14,8 @@ import {
   PODS,
   SECRETS,
 } from '@radondb/kube/resources';
-import { VolumeStore } from '../../../../backup/src/store/volume-store.ts';
+import { issueLinkKeys } from '@radondb/local-runtime/sites';
+import { VolumeStore } from '../../../../lib/backup/src/store/volume-store.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
 import type { Site } from '../../../support/site.ts';
 import {

@@ -1,5 +1,5 @@
 /**
- * Follows what `radondb undo` prints. Each refusal of backup/src/undo and cli/src/undo has one of these first commands:
+ * Follows what `radondb undo` prints. Each refusal of lib/backup/src/undo and cli/src/undo has one of these first commands:
  *
  * - An undo with other options: conflicts of rows, unique values and foreign keys, and an unknown --auto-column.
  * - An undo of another selection: a period that is open, ends in the future or begins before the log; DDL or a
@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { pino } from 'pino';
-import { preparePrograms } from '../../../../box/src/programs.ts';
+import { preparePrograms } from '../../../../lib/local-runtime/src/programs.ts';
 import { CURRENT_ROOT, FIFTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
 import { adminOf } from '../../../support/agent-login.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';

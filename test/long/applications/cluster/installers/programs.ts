@@ -1,7 +1,7 @@
 /** The pinned applications. Each function returns a folder in the tool cache. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { cached, debianPackages, debianPrograms } from '../../../../support/cached-programs.ts';
 import { shell, succeeded } from '../applications/guide.ts';
 

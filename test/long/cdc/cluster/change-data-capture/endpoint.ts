@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boxLayout, connectBox } from '@radondb/box';
+import { boxLayout, connectBox } from '@radondb/local-runtime';
 import { parseAllDocuments } from 'yaml';
 import { kubectlOf } from '../../../../support/demo-kubectl.ts';
 import { eventually } from '../../../../support/mysqld-sandbox.ts';

@@ -1,7 +1,7 @@
 /** The pinned clients. Each function returns a folder in the tool cache. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findOnPath } from '@radondb/tools';
+import { findOnPath } from '@radondb/binaries';
 import { cached } from '../../../../support/cached-programs.ts';
 import { shell, succeeded } from '../../../applications/cluster/applications/guide.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boxLayout, connectBox } from '@radondb/box';
+import { boxLayout, connectBox } from '@radondb/local-runtime';
 import { saveLogs } from '../../../../chaos/save-logs.ts';
 import { whyNoControlPlane } from '../../../../support/kube/find.ts';
 import { serverOfSeries } from '../../../../support/mysql-series.ts';

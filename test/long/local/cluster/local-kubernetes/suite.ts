@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findOrphans } from '@radondb/box';
+import { findOrphans } from '@radondb/local-runtime';
 import { findControlPlane } from '../../../../support/kube/find.ts';
 import { type KubectlResult, kubectl as runKubectl } from '../../../../support/kube/kubectl.ts';
 import { DemoCluster } from '../../../../support/radondb-command.ts';

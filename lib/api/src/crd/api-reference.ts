@@ -1,0 +1,373 @@
+import { textOf } from '../record.ts';
+import { noReservedKeys } from '../v1/pod.ts';
+import type { KindDescription } from './custom-resource.ts';
+import { isSchema, type JsonSchema } from './structural-schema.ts';
+
+/** An enum with more values is listed in the description instead of the type column. */
+const MAX_INLINE_VALUES = 8;
+
+/**
+ * An object with at most this many fields is listed in its parent's table, unless other fields
+ * share its type.
+ */
+const FEW = 5;
+
+/** Types that Kubernetes documents, by the name of their field. */
+const KUBERNETES_TYPES: Readonly<Record<string, string>> = {
+  affinity: 'Affinity',
+  tolerations: 'Toleration',
+  env: 'EnvVar',
+  envFrom: 'EnvFromSource',
+  ports: 'ContainerPort',
+  conditions: 'Condition',
+  selector: 'LabelSelector',
+  podSelector: 'LabelSelector',
+  namespaceSelector: 'LabelSelector',
+};
+
+/** String formats that several fields have. A field's validation message selects its format. */
+const FORMATS: readonly { name: string; message: RegExp; meaning: string }[] = [
+  {
+    name: 'name',
+    message: /^must be (the name of a \w+: )?lower case letters, digits, "-" and "\."$/,
+    meaning: 'Lower case letters, digits, "-" and "."',
+  },
+  {
+    name: 'DNS label',
+    message: /^must be the name of a namespace:/,
+    meaning: 'Lower case letters, digits and "-"',
+  },
+  {
+    name: 'short DNS label',
+    message: /^must be (a DNS label of at most 40 |the name of a MysqlCluster:)/,
+    meaning:
+      'A DNS label of at most 40 characters that begins with a letter and does not end with "-"',
+  },
+  {
+    name: 'key',
+    message: /^must be at most 63 letters, .* after an optional prefix/,
+    meaning:
+      'At most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/',
+  },
+  {
+    name: 'path',
+    message: /^must be a relative path /,
+    meaning:
+      'A relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."',
+  },
+  {
+    name: 'quantity',
+    message: /^must be an amount like /,
+    meaning: 'An amount like 500m, 2, 512Mi or 20Gi',
+  },
+  {
+    name: 'size',
+    message: /^must be an amount of bytes /,
+    meaning: 'An amount of bytes like 500Mi or 20Gi',
+  },
+  {
+    name: 'duration',
+    message: /^must be a duration (like|in hours)/,
+    meaning: 'A duration like 500ms, 30s, 1m30s or 168h. The largest unit is the hour.',
+  },
+  {
+    name: 'time',
+    message: /^must be a time with a time zone/,
+    meaning:
+      'An RFC 3339 time with a time zone, such as 2026-03-14T09:30:00Z or 2026-03-14T10:30:00+01:00',
+  },
+  {
+    name: 'cron',
+    message: /^must have five fields /,
+    meaning: 'Five fields (minute, hour, day of month, month, day of week), such as `0 2 * * *`',
+  },
+  {
+    name: 'timeline',
+    message: /^must be the ID of a timeline/,
+    meaning: 'The ID of a timeline, as in status.clusterId of a MysqlCluster',
+  },
+  {
+    name: 'GTID',
+    message: /^must be a single GTID/,
+    meaning: 'A single GTID, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23',
+  },
+  {
+    name: 'user name',
+    message: /^must be 1 to 32 of letters, digits, "_", "-", "\." and "@"/,
+    meaning:
+      '1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"',
+  },
+  {
+    name: 'identifier',
+    message: /^must be 1 to 64 characters without quotes, backslash, .* spaces$/,
+    meaning:
+      '1 to 64 characters without quotes, backslash, `/`, `;`, `*`, `%` or leading or trailing spaces',
+  },
+];
+
+/** A status has no validation messages, so its times are recognized by their description. */
+const TIME_NOTE = ' (RFC 3339)';
+
+/** The type of labels and annotations that may not use the operator's keys. */
+const METADATA_MAP = 'metadata map';
+
+/** The first section that has a row, by the text of that row. */
+type FirstSections = Map<string, string>;
+
+interface Row {
+  readonly field: string;
+  readonly text: string;
+}
+
+interface ObjectType {
+  /** The first field that has this type. */
+  readonly path: string;
+  readonly schema: JsonSchema;
+  isShared: boolean;
+}
+
+/** The types of the fields that are objects, by the path of the field. */
+type Types = ReadonlyMap<string, ObjectType>;
+
+/** `docs/reference/api.md`: every field with its type, default, description and rules. */
+export function renderApiReference(kinds: readonly KindDescription[]): string {
+  const types = objectTypes(kinds);
+  const firstSections: FirstSections = new Map();
+  const lines = [
+    '# API reference',
+    '',
+    '<!-- Generated from lib/api/src/v1 by npm run generate. -->',
+    '',
+    'Group `radondb.com`, version `v1`. The same descriptions are available from `kubectl explain`, for example `kubectl explain myc.spec.storage`. It also lists the supported fields of the Kubernetes types.',
+    'A field with an asterisk is required when its parent is set, and the others are optional. The API server enforces the rules listed here. The admission webhook enforces additional rules and reports all violations at once.',
+    '',
+    'An object type or a group of fields is described where it first occurs, and later occurrences link there. These types are used throughout:',
+    '',
+    '| Type | Meaning |',
+    '| --- | --- |',
+    ...FORMATS.map(({ name, meaning }) => `| ${name} | ${meaning} |`),
+    `| ${METADATA_MAP} | A map to string. The keys ${noReservedKeys.message}. |`,
+    '',
+    ...kinds.flatMap(({ kind, shortName, schema }) => [
+      `## ${kind}`,
+      '',
+      `Short name \`${shortName}\`. ${textOf(schema['description'])}`,
+      '',
+      ...rulesOf(schema, ''),
+      '',
+      ...[...new Set(types.values())]
+        .filter((type) => type.path.startsWith(`${kind}.`) && hasSection(type))
+        .flatMap((type) => section(type, types, firstSections)),
+    ]),
+  ];
+  return `${lines.join('\n').replaceAll('\n\n\n', '\n\n').trimEnd()}\n`;
+}
+
+function objectTypes(kinds: readonly KindDescription[]): Types {
+  const types = new Map<string, ObjectType>();
+  const known = new Map<string, ObjectType>();
+  const visit = (path: string, schema: JsonSchema): void => {
+    const exact = JSON.stringify([propertiesOf(schema), schema['required'], rulesIn(schema)]);
+    // A status repeats types of the spec without their validation.
+    const outline = JSON.stringify(outlineOf(schema));
+    const first = known.get(path.includes('.status.') ? outline : exact);
+    const type = first ?? { path, schema, isShared: false };
+    types.set(path, type);
+    if (first !== undefined) {
+      first.isShared = true;
+      return;
+    }
+    known.set(exact, type).set(outline, type);
+    for (const [name, child] of Object.entries(propertiesOf(schema)))
+      if (isObject(itemOf(child)) && !(name in KUBERNETES_TYPES))
+        visit(`${path}.${stepOf(name, child)}`, itemOf(child));
+  };
+  for (const { kind, schema } of kinds)
+    for (const [part, child] of Object.entries(propertiesOf(schema)))
+      if (part === 'spec' || part === 'status') visit(`${kind}.${part}`, child);
+  return types;
+}
+
+function outlineOf(schema: JsonSchema): unknown {
+  return Object.entries(propertiesOf(schema)).map(([name, child]) => [
+    name,
+    child['type'],
+    child['description'],
+    outlineOf(itemOf(child)),
+  ]);
+}
+
+function hasSection({ path, schema, isShared }: ObjectType): boolean {
+  return (
+    isShared ||
+    /^\w+\.\w+$|^MysqlCluster\.spec\.\w+$/.test(path) ||
+    Object.keys(propertiesOf(schema)).length > FEW
+  );
+}
+
+function section(
+  { path, schema }: ObjectType,
+  types: Types,
+  firstSections: FirstSections,
+): string[] {
+  const rows: Row[] = [];
+  const rules: string[] = [];
+  const add = (prefix: string, object: JsonSchema): void => {
+    const required = Array.isArray(object['required']) ? object['required'] : [];
+    rules.push(...rulesOf(object, prefix));
+    for (const [name, child] of Object.entries(propertiesOf(object))) {
+      const step = prefix + stepOf(name, child);
+      const type = types.get(`${path}.${step}`);
+      const field = `\`${prefix}${name}\`${required.includes(name) ? '*' : ''}`;
+      const text = `| ${field} | ${typeOf(child, objectName(name, type))} | ${describe(child)} |`;
+      rows.push({ field, text });
+      if (type !== undefined && !hasSection(type)) add(`${step}.`, type.schema);
+    }
+  };
+  add('', schema);
+  return [
+    `### ${path}`,
+    '',
+    '| Field | Type | Description |',
+    '| --- | --- | --- |',
+    ...withoutRepeats(path, rows, firstSections),
+    '',
+    ...rules,
+    '',
+  ];
+}
+
+/**
+ * Replaces several rows that an earlier section has word for word by one link. The top level of a
+ * spec stays complete, because manifests are written from it.
+ */
+function withoutRepeats(
+  path: string,
+  rows: readonly Row[],
+  firstSections: FirstSections,
+): string[] {
+  for (const { text } of rows) if (!firstSections.has(text)) firstSections.set(text, path);
+  if (path.endsWith('.spec')) return rows.map(({ text }) => text);
+  return rows.flatMap((row) => {
+    const first = firstSections.get(row.text) ?? path;
+    const group = rows.filter(({ text }) => firstSections.get(text) === first);
+    if (first === path || group.length < 2) return [row.text];
+    const fields = group.map(({ field }) => field).join(', ');
+    return row === group[0] ? [`| ${fields} | | As in [${first}](#${anchorOf(first)}) |`] : [];
+  });
+}
+
+function anchorOf(path: string): string {
+  return path.toLowerCase().replace(/\W/g, '');
+}
+
+function objectName(field: string, type: ObjectType | undefined): string {
+  if (type === undefined)
+    return field in KUBERNETES_TYPES ? `Kubernetes ${KUBERNETES_TYPES[field]}` : 'object';
+  return hasSection(type) ? `[object](#${anchorOf(type.path)})` : 'object';
+}
+
+function describe(schema: JsonSchema): string {
+  const item = itemOf(schema);
+  const ofItem = item !== schema && isObject(item) ? textOf(item['description']) : '';
+  const words = [
+    textOf(schema['description']).replace(TIME_NOTE, ''),
+    // A very short description only repeats the item's name.
+    ofItem.split(' ').length > FEW ? `Each item: ${ofItem}` : '',
+    'default' in schema ? `Default: \`${JSON.stringify(schema['default'])}\`.` : '',
+    boundsOf(schema),
+    ...validations(schema),
+    ...(item === schema ? [] : validations(item)),
+  ];
+  return cell(words.filter((it) => it !== '').join(' '));
+}
+
+function rulesOf(schema: JsonSchema, prefix: string): string[] {
+  const rules = rulesIn(schema);
+  return [...new Set(rules.map(({ message }) => message))].map((message) => {
+    const fields = rules
+      .filter((rule) => rule.message === message)
+      .map(({ fieldPath = '' }) => (prefix + fieldPath.replace(/^\./, '')).replace(/\.$/, ''))
+      .filter((field) => field !== '')
+      .map((field) => `\`${field}\``);
+    return fields.length === 0 ? `- ${message}` : `- ${fields.join(', ')} ${message}`;
+  });
+}
+
+function validations(schema: JsonSchema): string[] {
+  if ('properties' in schema) return [];
+  return (
+    rulesIn(schema)
+      // These messages make sense only beside the rejected privilege.
+      .filter(({ message }) => !message.startsWith('is never granted'))
+      .filter(({ message }) => message !== noReservedKeys.message)
+      .map(({ message }) => `It ${message}.`)
+  );
+}
+
+function rulesIn(schema: JsonSchema): { message: string; fieldPath?: string }[] {
+  const list = schema['x-kubernetes-validations'];
+  return Array.isArray(list) ? list : [];
+}
+
+function boundsOf(schema: JsonSchema): string {
+  const target = itemOf(schema);
+  const own = target['x-radondb-message'];
+  const parts: string[] = [];
+  if (typeof own === 'string' && formatOf(target) === undefined)
+    parts.push(`${schema === target ? 'It' : 'Each'} ${own}.`);
+  const { minimum, maximum, maxItems, minItems, enum: values } = schema;
+  if (Array.isArray(values) && values.length > MAX_INLINE_VALUES)
+    parts.push(`One of ${values.join(', ')}.`);
+  if (typeof maximum === 'number' && maximum < Number.MAX_SAFE_INTEGER && own === undefined) {
+    parts.push(`${String(minimum ?? '')} to ${maximum}.`);
+  }
+  if (typeof maxItems === 'number') {
+    parts.push(`${typeof minItems === 'number' ? `${minItems} to` : 'At most'} ${maxItems}.`);
+  }
+  return parts.join(' ');
+}
+
+function formatOf(schema: JsonSchema): string | undefined {
+  if (rulesIn(schema).some(({ message }) => message === noReservedKeys.message))
+    return METADATA_MAP;
+  if (schema['type'] === 'string' && textOf(schema['description']).includes(TIME_NOTE))
+    return 'time';
+  return FORMATS.find(({ message }) => message.test(textOf(schema['x-radondb-message'])))?.name;
+}
+
+function typeOf(schema: JsonSchema, object: string): string {
+  const format = formatOf(schema);
+  if (format !== undefined) return format;
+  const { type, items, additionalProperties } = schema;
+  if (Array.isArray(schema['enum'])) {
+    const values = schema['enum'];
+    if (values.length > MAX_INLINE_VALUES) return 'string';
+    return values.map((value) => `\`${String(value)}\``).join(', ');
+  }
+  if (Array.isArray(type)) return type.join(' or ');
+  if (isSchema(items)) return `list of ${typeOf(items, object)}`;
+  if (isSchema(additionalProperties)) return `map to ${typeOf(additionalProperties, object)}`;
+  return type === 'object' ? object : String(type);
+}
+
+function itemOf(schema: JsonSchema): JsonSchema {
+  return isSchema(schema['items']) ? schema['items'] : schema;
+}
+
+function stepOf(name: string, schema: JsonSchema): string {
+  return isSchema(schema['items']) ? `${name}[]` : name;
+}
+
+function isObject(schema: JsonSchema): boolean {
+  return Object.keys(propertiesOf(schema)).length > 0;
+}
+
+function propertiesOf(schema: JsonSchema): Record<string, JsonSchema> {
+  const properties = schema['properties'];
+  return isSchema(properties) ? (properties as Record<string, JsonSchema>) : {};
+}
+
+function cell(words: string): string {
+  return words.replaceAll('|', '\\|').replaceAll('\n', ' ');
+}

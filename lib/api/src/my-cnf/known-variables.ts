@@ -1,0 +1,273 @@
+/**
+ * The settings that mysqld 9.7.4 takes in a configuration file, by the type of their values. Made
+ * from `mysqld --no-defaults --verbose --help` and `performance_schema.variables_metadata` of a
+ * real server; `lib/api/test/integration/my-cnf-mysqld.test.ts` compares it with the server again. Left
+ * out: options that end or replace the server (`help`, `initialize`, …), NDB, debugging. 8.4 knows
+ * nearly all of them; `NEW_IN_9` names those that it does not.
+ */
+
+/** The type of a setting's value. `text` accepts any value. */
+export type VariableType = 'boolean' | 'integer' | 'number' | 'enum' | 'set' | 'text';
+
+const BOOLEANS = `
+  activate_all_roles_on_login activate_mandatory_roles auto_generate_certs autocommit
+  automatic_sp_privileges big_tables binlog_direct_non_transactional_updates binlog_encryption
+  binlog_expire_logs_auto_purge binlog_gtid_simple_recovery binlog_order_commits
+  binlog_rotate_encryption_master_key_at_startup binlog_rows_query_log_events
+  binlog_transaction_compression caching_sha2_password_auto_generate_rsa_keys
+  caching_sha2_password_enforce_storage_format caching_sha2_password_proxy_users
+  check_proxy_users clone_autotune_concurrency clone_block_ddl clone_enable_compression
+  container_aware core_file create_admin_listener_thread default_table_encryption
+  disconnect_on_expired_password enable_cascade_triggers enable_secondary_engine_statistics
+  end_markers_in_json explicit_defaults_for_timestamp flush general_log
+  global_connection_memory_tracking innodb_adaptive_flushing innodb_adaptive_hash_index
+  innodb_api_disable_rowlock innodb_api_enable_binlog innodb_api_enable_mdl
+  innodb_buffer_pool_dump_at_shutdown innodb_buffer_pool_dump_now
+  innodb_buffer_pool_in_core_file innodb_buffer_pool_load_abort
+  innodb_buffer_pool_load_at_startup innodb_buffer_pool_load_now innodb_cmp_per_index_enabled
+  innodb_deadlock_detect innodb_dedicated_server innodb_disable_sort_file_cache
+  innodb_extend_and_initialize innodb_file_per_table innodb_flush_sync
+  innodb_force_load_corrupted innodb_ft_enable_diag_print innodb_ft_enable_stopword
+  innodb_log_checksums innodb_log_compressed_pages innodb_native_foreign_keys
+  innodb_numa_interleave innodb_optimize_fulltext_only innodb_print_all_deadlocks
+  innodb_print_ddl_logs innodb_random_read_ahead innodb_read_only innodb_redo_log_encrypt
+  innodb_rollback_on_timeout innodb_stats_auto_recalc innodb_stats_include_delete_marked
+  innodb_stats_on_metadata innodb_stats_persistent innodb_status_output
+  innodb_status_output_locks innodb_strict_mode innodb_table_locks innodb_undo_log_encrypt
+  innodb_undo_log_truncate innodb_use_fdatasync innodb_use_native_aio
+  innodb_validate_tablespace_paths keep_files_on_create large_pages local_infile log_bin
+  log_bin_trust_function_creators log_queries_not_using_indexes log_raw log_replica_updates
+  log_slave_updates log_slow_admin_statements log_slow_extra log_slow_replica_statements
+  log_slow_slave_statements log_statements_unsafe_for_binlog low_priority_updates
+  master_verify_checksum myisam_use_mmap offline_mode old_alter_table partial_revokes
+  password_require_current performance_schema performance_schema_show_processlist
+  persist_sensitive_variables_in_plaintext persisted_globals_load print_identified_with_as_hex
+  read_only relay_log_purge relay_log_recovery replica_allow_batching
+  replica_allow_higher_version_source replica_compressed_protocol replica_preserve_commit_order
+  replica_sql_verify_checksum replication_optimize_for_static_plugin_config
+  replication_sender_observe_commit_only require_secure_transport
+  restrict_fk_on_non_standard_key rpl_semi_sync_replica_enabled rpl_semi_sync_source_enabled
+  rpl_semi_sync_source_wait_no_replica select_into_disk_sync session_track_schema
+  session_track_state_change sha256_password_auto_generate_rsa_keys sha256_password_proxy_users
+  show_create_table_verbosity show_gipk_in_create_table_and_information_schema skip_name_resolve
+  skip_networking skip_replica_start skip_show_database skip_slave_start slave_allow_batching
+  slave_compressed_protocol slave_preserve_commit_order slave_sql_verify_checksum slow_query_log
+  source_verify_checksum sql_generate_invisible_primary_key sql_require_primary_key
+  ssl_session_cache_mode super_read_only table_encryption_privilege_check
+  tls_certificates_enforced_validation transaction_read_only windowing_use_high_precision
+  xa_detach_on_prepare`;
+
+const INTEGERS = `
+  admin_port auto_increment_increment auto_increment_offset back_log binlog_cache_size
+  binlog_expire_logs_seconds binlog_group_commit_sync_delay
+  binlog_group_commit_sync_no_delay_count binlog_max_flush_queue_time binlog_row_event_max_size
+  binlog_stmt_cache_size binlog_transaction_compression_level_zstd
+  binlog_transaction_dependency_history_size bulk_insert_buffer_size
+  caching_sha2_password_digest_rounds clone_buffer_size clone_ddl_timeout
+  clone_delay_after_data_drop clone_donor_timeout_after_network_failure clone_max_concurrency
+  clone_max_data_bandwidth clone_max_network_bandwidth connect_timeout
+  connection_memory_chunk_size connection_memory_limit connection_memory_status_limit
+  cte_max_recursion_depth default_password_lifetime default_week_format delayed_insert_limit
+  delayed_insert_timeout delayed_queue_size div_precision_increment eq_range_index_dive_limit
+  explain_json_format_version flush_time ft_max_word_len ft_min_word_len
+  ft_query_expansion_limit generated_random_password_length global_connection_memory_limit
+  global_connection_memory_status_limit group_concat_max_len gtid_executed_compression_period
+  histogram_generation_max_mem_size host_cache_size information_schema_stats_expiry
+  innodb_adaptive_flushing_lwm innodb_adaptive_hash_index_parts innodb_adaptive_max_sleep_delay
+  innodb_api_bk_commit_interval innodb_api_trx_level innodb_autoextend_increment
+  innodb_autoinc_lock_mode innodb_buffer_pool_chunk_size innodb_buffer_pool_dump_pct
+  innodb_buffer_pool_instances innodb_buffer_pool_size innodb_change_buffer_max_size
+  innodb_commit_concurrency innodb_compression_failure_threshold_pct innodb_compression_level
+  innodb_compression_pad_pct_max innodb_concurrency_tickets innodb_ddl_buffer_size
+  innodb_ddl_threads innodb_doublewrite_batch_size innodb_doublewrite_files
+  innodb_doublewrite_pages innodb_fast_shutdown innodb_fill_factor innodb_flush_log_at_timeout
+  innodb_flush_log_at_trx_commit innodb_flush_neighbors innodb_flushing_avg_loops
+  innodb_force_recovery innodb_fsync_threshold innodb_ft_cache_size innodb_ft_max_token_size
+  innodb_ft_min_token_size innodb_ft_num_word_optimize innodb_ft_result_cache_limit
+  innodb_ft_sort_pll_degree innodb_ft_total_cache_size innodb_idle_flush_pct innodb_io_capacity
+  innodb_io_capacity_max innodb_lock_wait_timeout innodb_log_buffer_size
+  innodb_log_spin_cpu_abs_lwm innodb_log_spin_cpu_pct_hwm innodb_log_wait_for_flush_spin_hwm
+  innodb_log_write_ahead_size innodb_lru_scan_depth innodb_max_purge_lag
+  innodb_max_purge_lag_delay innodb_max_undo_log_size innodb_old_blocks_pct
+  innodb_old_blocks_time innodb_online_alter_log_max_size innodb_open_files innodb_page_cleaners
+  innodb_page_size innodb_parallel_read_threads innodb_purge_batch_size
+  innodb_purge_rseg_truncate_frequency innodb_purge_threads innodb_read_ahead_threshold
+  innodb_read_io_threads innodb_redo_log_capacity innodb_replication_delay
+  innodb_rollback_segments innodb_sort_buffer_size innodb_spin_wait_delay
+  innodb_spin_wait_pause_multiplier innodb_stats_persistent_sample_pages
+  innodb_stats_transient_sample_pages innodb_sync_array_size innodb_sync_spin_loops
+  innodb_thread_concurrency innodb_thread_sleep_delay innodb_write_io_threads
+  interactive_timeout join_buffer_size key_buffer_size key_cache_age_threshold
+  key_cache_block_size key_cache_division_limit lock_wait_timeout log_error_verbosity
+  log_throttle_queries_not_using_indexes lower_case_table_names max_allowed_packet
+  max_binlog_cache_size max_binlog_size max_binlog_stmt_cache_size max_connect_errors
+  max_connections max_delayed_threads max_digest_length max_error_count max_execution_time
+  max_heap_table_size max_join_size max_length_for_sort_data max_points_in_geometry
+  max_prepared_stmt_count max_relay_log_size max_seeks_for_key max_sort_length
+  max_sp_recursion_depth max_user_connections max_write_lock_count min_examined_row_limit
+  myisam_data_pointer_size myisam_max_sort_file_size myisam_mmap_size myisam_sort_buffer_size
+  net_buffer_length net_read_timeout net_retry_count net_write_timeout ngram_token_size
+  open_files_limit optimizer_max_subgraph_pairs optimizer_prune_level optimizer_search_depth
+  optimizer_trace_limit optimizer_trace_max_mem_size optimizer_trace_offset parser_max_mem_size
+  password_history password_reuse_interval performance_schema_accounts_size
+  performance_schema_digests_size performance_schema_error_size
+  performance_schema_events_stages_history_long_size
+  performance_schema_events_stages_history_size
+  performance_schema_events_statements_history_long_size
+  performance_schema_events_statements_history_size
+  performance_schema_events_transactions_history_long_size
+  performance_schema_events_transactions_history_size
+  performance_schema_events_waits_history_long_size performance_schema_events_waits_history_size
+  performance_schema_hosts_size performance_schema_max_cond_classes
+  performance_schema_max_cond_instances performance_schema_max_digest_length
+  performance_schema_max_digest_sample_age performance_schema_max_file_classes
+  performance_schema_max_file_handles performance_schema_max_file_instances
+  performance_schema_max_index_stat performance_schema_max_logger_classes
+  performance_schema_max_memory_classes performance_schema_max_metadata_locks
+  performance_schema_max_meter_classes performance_schema_max_metric_classes
+  performance_schema_max_mutex_classes performance_schema_max_mutex_instances
+  performance_schema_max_prepared_statements_instances performance_schema_max_program_instances
+  performance_schema_max_rwlock_classes performance_schema_max_rwlock_instances
+  performance_schema_max_socket_classes performance_schema_max_socket_instances
+  performance_schema_max_sql_text_length performance_schema_max_stage_classes
+  performance_schema_max_statement_classes performance_schema_max_statement_stack
+  performance_schema_max_table_handles performance_schema_max_table_instances
+  performance_schema_max_table_lock_stat performance_schema_max_thread_classes
+  performance_schema_max_thread_instances performance_schema_session_connect_attrs_size
+  performance_schema_setup_actors_size performance_schema_setup_objects_size
+  performance_schema_users_size port preload_buffer_size profiling_history_size
+  query_alloc_block_size query_prealloc_size range_alloc_block_size range_optimizer_max_mem_size
+  read_buffer_size read_rnd_buffer_size regexp_stack_limit regexp_time_limit
+  relay_log_space_limit replica_checkpoint_group replica_checkpoint_period
+  replica_max_allowed_packet replica_net_timeout replica_parallel_workers
+  replica_pending_jobs_size_max replica_transaction_retries report_port rpl_read_size
+  rpl_semi_sync_replica_trace_level rpl_semi_sync_source_timeout
+  rpl_semi_sync_source_trace_level rpl_semi_sync_source_wait_for_replica_count
+  rpl_stop_replica_timeout rpl_stop_slave_timeout schema_definition_cache
+  select_into_buffer_size select_into_disk_sync_delay server_id server_id_bits server_memory
+  set_operations_buffer_size slave_checkpoint_group slave_checkpoint_period
+  slave_max_allowed_packet slave_net_timeout slave_parallel_workers slave_pending_jobs_size_max
+  slave_transaction_retries slow_launch_time sort_buffer_size ssl_session_cache_timeout
+  stored_program_cache stored_program_definition_cache sync_binlog sync_master_info
+  sync_relay_log sync_relay_log_info sync_source_info table_definition_cache table_open_cache
+  table_open_cache_instances table_open_cache_triggers tablespace_definition_cache
+  temptable_max_mmap temptable_max_ram thread_cache_size thread_stack tmp_table_size
+  transaction_alloc_block_size transaction_prealloc_size wait_timeout`;
+
+const NUMBERS = `
+  innodb_max_dirty_pages_pct innodb_max_dirty_pages_pct_lwm innodb_segment_reserve_factor
+  long_query_time secondary_engine_cost_threshold`;
+
+const ENUMS = `
+  binlog_checksum binlog_error_action binlog_format binlog_row_image binlog_row_metadata
+  block_encryption_mode completion_type concurrent_insert delay_key_write event_scheduler
+  explain_format group_replication_consistency gtid_mode internal_tmp_mem_storage_engine
+  log_timestamps replica_exec_mode session_track_gtids session_track_transaction_info
+  slave_exec_mode ssl_fips_mode terminology_use_previous thread_handling transaction_isolation
+  updatable_views_with_limit`;
+
+const SETS = `
+  binlog_row_value_options log_output optimizer_switch optimizer_trace optimizer_trace_features
+  replica_type_conversions slave_type_conversions sql_mode`;
+
+const TEXTS = `
+  admin_address admin_ssl_ca admin_ssl_capath admin_ssl_cert admin_ssl_cipher admin_ssl_crl
+  admin_ssl_crlpath admin_ssl_key admin_tls_ciphersuites admin_tls_version allow_suspicious_udfs
+  authentication_policy basedir bind_address binlog_do_db binlog_ignore_db
+  caching_sha2_password_private_key_path caching_sha2_password_public_key_path
+  caching_sha2_password_storage_format character_set_filesystem character_set_server
+  character_sets_dir check_table_functions chroot clone_ssl_ca clone_ssl_cert clone_ssl_key
+  clone_valid_donor_list collation_server datadir default_storage_engine default_time_zone
+  default_tmp_storage_engine disabled_storage_engines early_plugin_load enforce_gtid_consistency
+  external_locking external_table_secondary_storage_engine external_table_storage_engine
+  ft_boolean_syntax ft_stopword_file general_log_file init_connect init_file init_replica
+  init_slave innodb_buffer_pool_filename innodb_change_buffering innodb_checksum_algorithm
+  innodb_data_file_path innodb_data_home_dir innodb_default_row_format innodb_directories
+  innodb_doublewrite innodb_doublewrite_dir innodb_flush_method innodb_ft_aux_table
+  innodb_ft_server_stopword_table innodb_ft_user_stopword_table innodb_log_group_home_dir
+  innodb_log_writer_threads innodb_monitor_disable innodb_monitor_enable innodb_monitor_reset
+  innodb_monitor_reset_all innodb_redo_log_archive_dirs innodb_stats_method innodb_status_file
+  innodb_temp_data_file_path innodb_temp_tablespaces_dir innodb_tmpdir innodb_undo_directory
+  lc_messages lc_messages_dir lc_time_names log_bin_index log_error log_error_services
+  log_error_suppression_list log_short_format log_tc log_tc_size mandatory_roles
+  master_retry_count memlock myisam_block_size myisam_recover_options myisam_stats_method mysqlx
+  mysqlx_bind_address mysqlx_cache_cleaner mysqlx_compression_algorithms mysqlx_connect_timeout
+  mysqlx_deflate_default_compression_level mysqlx_deflate_max_client_compression_level
+  mysqlx_document_id_unique_prefix mysqlx_enable_hello_notice mysqlx_idle_worker_thread_timeout
+  mysqlx_interactive_timeout mysqlx_lz4_default_compression_level
+  mysqlx_lz4_max_client_compression_level mysqlx_max_allowed_packet mysqlx_max_connections
+  mysqlx_min_worker_threads mysqlx_port mysqlx_port_open_timeout mysqlx_read_timeout
+  mysqlx_socket mysqlx_ssl_ca mysqlx_ssl_capath mysqlx_ssl_cert mysqlx_ssl_cipher mysqlx_ssl_crl
+  mysqlx_ssl_crlpath mysqlx_ssl_key mysqlx_wait_timeout mysqlx_write_timeout
+  mysqlx_zstd_default_compression_level mysqlx_zstd_max_client_compression_level
+  performance_schema_consumer_events_stages_current
+  performance_schema_consumer_events_stages_history
+  performance_schema_consumer_events_stages_history_long
+  performance_schema_consumer_events_statements_cpu
+  performance_schema_consumer_events_statements_current
+  performance_schema_consumer_events_statements_history
+  performance_schema_consumer_events_statements_history_long
+  performance_schema_consumer_events_transactions_current
+  performance_schema_consumer_events_transactions_history
+  performance_schema_consumer_events_transactions_history_long
+  performance_schema_consumer_events_waits_current
+  performance_schema_consumer_events_waits_history
+  performance_schema_consumer_events_waits_history_long
+  performance_schema_consumer_global_instrumentation
+  performance_schema_consumer_statements_digest
+  performance_schema_consumer_thread_instrumentation performance_schema_instrument
+  performance_schema_logger performance_schema_meter persist_only_admin_x509_subject pid_file
+  plugin_dir plugin_load plugin_load_add port_open_timeout protocol_compression_algorithms
+  relay_log relay_log_index replica_load_tmpdir replica_skip_errors replicate_do_db
+  replicate_do_table replicate_ignore_db replicate_ignore_table replicate_rewrite_db
+  replicate_same_server_id replicate_wild_do_table replicate_wild_ignore_table report_host
+  report_password report_user rpl_semi_sync_source_wait_point safe_user_create secure_file_priv
+  session_track_system_variables sha256_password_private_key_path
+  sha256_password_public_key_path show_replica_auth_info show_slave_auth_info skip_grant_tables
+  slave_load_tmpdir slave_skip_errors slow_query_log_file socket ssl_ca ssl_capath ssl_cert
+  ssl_cipher ssl_crl ssl_crlpath ssl_key super_large_pages sysdate_is_now tc_heuristic_recover
+  tls_ciphersuites tls_version tmpdir user validate_user_plugins`;
+
+/** Known to 9.7 and not to 8.4: mysqld 8.4 would not start with them. */
+export const NEW_IN_9: ReadonlySet<string> = new Set([
+  'activate_mandatory_roles',
+  'caching_sha2_password_enforce_storage_format',
+  'caching_sha2_password_proxy_users',
+  'caching_sha2_password_storage_format',
+  'check_table_functions',
+  'connection_memory_status_limit',
+  'container_aware',
+  'enable_cascade_triggers',
+  'enable_secondary_engine_statistics',
+  'external_table_secondary_storage_engine',
+  'external_table_storage_engine',
+  'global_connection_memory_status_limit',
+  'innodb_native_foreign_keys',
+  'performance_schema_logger',
+  'performance_schema_max_logger_classes',
+  'performance_schema_meter',
+  'replica_allow_higher_version_source',
+  'server_memory',
+  'table_open_cache_triggers',
+]);
+
+/** Known to 8.4 and not to 9.7: mysqld 9.7 would not start with them. */
+export const GONE_IN_9: ReadonlySet<string> = new Set(['mysql_native_password']);
+
+/** Every known setting → the type of its value. Names in lower case with underscores. */
+export const KNOWN_VARIABLES: ReadonlyMap<string, VariableType> = new Map([
+  ...typed(BOOLEANS, 'boolean'),
+  ...typed(INTEGERS, 'integer'),
+  ...typed(NUMBERS, 'number'),
+  ...typed(ENUMS, 'enum'),
+  ...typed(SETS, 'set'),
+  ...typed(TEXTS, 'text'),
+  ['mysql_native_password', 'boolean'],
+]);
+
+function typed(names: string, type: VariableType): [string, VariableType][] {
+  return names
+    .trim()
+    .split(/\s+/)
+    .map((name) => [name, type]);
+}
