@@ -1,6 +1,6 @@
 /** Runs one copy in a process of its own, as the agent's worker does. */
 import { readFileSync } from 'node:fs';
-import { copySource } from '../../lib/migration/src/copy/copy-source.ts';
+import { copySource } from '../../lib/migration/src/load/copy-source.ts';
 
 const logins = JSON.parse(process.env['LOGINS'] ?? '');
 /** A process that is killed cannot report its memory at the end. */

@@ -8,12 +8,12 @@
 import { recordOf } from '@radondb/api';
 import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
-import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { awaitsFiles, RESTORE_HELPER } from './kinds/cluster/copy/restoring-pods.ts';
-import { isPodReady } from './kinds/cluster/pod-facts.ts';
+import { isPodReady } from './kinds/cluster/facts/pods.ts';
 import { proxyContainersOf } from './kinds/cluster/proxy/facts.ts';
 import { LAST_APPLIED } from './kinds/cluster/resources/metadata.ts';
 import { MYSQL_CONTAINER } from './kinds/cluster/resources/pod-template.ts';
+import { INSTALLER, installerImageOf } from './kinds/cluster/rollout/agent-image.ts';
 import { whyUnscheduled } from './kinds/cluster/storage/state.ts';
 import { imageIn } from './kinds/cluster/upgrade/facts.ts';
 

@@ -19,7 +19,7 @@ import { readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
-import { registerConditionMetrics } from './kinds/cluster/metrics.ts';
+import { registerConditionMetrics } from './kinds/cluster/status/metrics.ts';
 import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
 import { registerCopyMetrics } from './kinds/second-store/metrics.ts';
 import { createSources } from './sources.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DisconnectionEvents } from '../src/kinds/cluster/disconnection-events.ts';
+import { DisconnectionEvents } from '../src/kinds/cluster/status/disconnection-events.ts';
 
 const NOW_MS = 10_000_000;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { resolveSource } from '@radondb/kube/clusters';
-import { incarnationNow } from '../src/kinds/cluster/incarnation.ts';
-import { planBootstrap } from '../src/kinds/cluster/plan-bootstrap.ts';
-import { checkUndoCopies, fencedForRestore } from '../src/kinds/cluster/restores.ts';
+import { currentIdentity } from '../src/kinds/cluster/cluster-id.ts';
+import { planBootstrap } from '../src/kinds/cluster/restore/bootstrap.ts';
+import { checkUndoCopies, fencedForRestore } from '../src/kinds/cluster/restore/in-place.ts';
 import { missingOrigin, restoreIdOf } from '../src/kinds/restore/origin.ts';
 import { planRestore } from '../src/kinds/restore/plan.ts';
 
@@ -106,11 +106,11 @@ describe('an in-place Restore', () => {
     const cutover = { id, action: 'apply', member: 'demo-1', from: 'c', epoch: 3 };
     const seen = { cluster: { metadata }, objects: new Map(), reports: new Map() };
     const observation = { ...seen, restores: [aRestore({ ...restoring, cutover })] };
-    const next = incarnationNow(observation, { clusterId: 'c' });
+    const next = currentIdentity(observation, { clusterId: 'c' });
     assert.deepEqual([next.clusterId, next.recovery.restore], ['c.1', 'apply']);
-    assert.deepEqual(incarnationNow(observation, next), { ...next, isHalted: false });
+    assert.deepEqual(currentIdentity(observation, next), { ...next, isHalted: false });
     const running = { ...observation, objects: new Map([['Pod/demo-2', {}]]) };
-    assert.deepEqual(incarnationNow(running, { clusterId: 'c' }), {
+    assert.deepEqual(currentIdentity(running, { clusterId: 'c' }), {
       clusterId: 'c',
       isHalted: true,
     });

@@ -321,7 +321,7 @@ function membersObjects(): Json[] {
   const members = firstMembers({ name: 'demo', namespace: 'shop', clusterId }, 3);
   const model = modelOf({
     cluster,
-    kept: { clusterId, members, readers: null, bootstrap: true, defaultsVersion: 2 },
+    persisted: { clusterId, members, readers: null, bootstrap: true, defaultsVersion: 2 },
     secrets: { tls: 'digest', credentials: 'digest' },
     operator: {
       ...{ agentImage: 'radondb/mysql-agent:1', namespace: OPERATOR },

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import type { MysqlInstallation } from '@radondb/binaries';
 import type { ServerLogin } from '@radondb/mysql/client';
 import { SOURCE_PRIVILEGES } from '../../lib/migration/src/check/server-rules.ts';
-import { DROP_CHECKPOINTS } from '../../lib/migration/src/copy/checkpoints.ts';
+import { DROP_CHECKPOINTS } from '../../lib/migration/src/load/checkpoints.ts';
 import mysql, { type Connection } from './mysql2.ts';
 import { eventually } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';

@@ -1,8 +1,8 @@
 /** Runs the backup Job in a pod that has a member's environment and certificates. */
 import { join } from 'node:path';
 import { JOB_VARIABLES } from '@radondb/api/backup';
-import { runCopyTask } from '@radondb/backup/copy';
 import { runJob } from '@radondb/backup/job';
+import { runCopyTask } from '@radondb/backup/second-store';
 import type { WorkerContext } from '@radondb/runtime/worker';
 import { podEnvironment } from '../config/pod-settings.ts';
 import { dropDonorIdentity, readSnapshotData } from '../disk/snapshot-volume.ts';

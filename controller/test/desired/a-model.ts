@@ -24,7 +24,7 @@ export function aModel(
     replicas === 0 ? null : readersOf({ name: 'demo', namespace: 'shop', clusterId }, replicas);
   const model = modelOf({
     cluster,
-    kept: { clusterId, members, readers, bootstrap: true, defaultsVersion: 1 },
+    persisted: { clusterId, members, readers, bootstrap: true, defaultsVersion: 1 },
     secrets: { tls: 'digest-of-certificates', credentials: 'digest-of-passwords' },
     operator: {
       agentImage: 'radondb/mysql-agent:1.0.0',

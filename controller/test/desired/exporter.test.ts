@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { validateMysqlCluster } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { parseManifest } from '../../../lib/api/src/validate/manifest.ts';
-import { podFacts } from '../../src/kinds/cluster/pod-facts.ts';
+import { podFacts } from '../../src/kinds/cluster/facts/pods.ts';
 import { networkPolicy } from '../../src/kinds/cluster/resources/network-policy.ts';
 import { podTemplate, revisionOf } from '../../src/kinds/cluster/resources/pod-template.ts';
 import { aModel } from './a-model.ts';

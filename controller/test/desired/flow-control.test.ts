@@ -8,7 +8,7 @@ function configWith(defaultsVersion, flowControl) {
   const cluster = applyDefaults({ metadata: { name: 'demo' }, spec: { ha: { flowControl } } });
   const model = modelOf({
     cluster,
-    kept: { clusterId: 'c', members: [], readers: null, bootstrap: true, defaultsVersion },
+    persisted: { clusterId: 'c', members: [], readers: null, bootstrap: true, defaultsVersion },
     secrets: { tls: null, credentials: null },
     operator: { agentImage: 'agent', namespace: 'n', mysqlImages: { '9.7': 'mysql' } },
   });

@@ -5,8 +5,8 @@ import {
   RESERVED_VARIABLE,
   RESERVED_VOLUME,
 } from '../../../lib/api/src/validate/pod-settings.ts';
-import { planObjects } from '../../src/kinds/cluster/plan-objects.ts';
-import { podFacts } from '../../src/kinds/cluster/pod-facts.ts';
+import { podFacts } from '../../src/kinds/cluster/facts/pods.ts';
+import { planObjects } from '../../src/kinds/cluster/objects/plan.ts';
 import { clusterConfig } from '../../src/kinds/cluster/resources/config-map.ts';
 import { desiredObjects } from '../../src/kinds/cluster/resources/objects.ts';
 import { podTemplate, revisionOf } from '../../src/kinds/cluster/resources/pod-template.ts';

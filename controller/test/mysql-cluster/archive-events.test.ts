@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PODS } from '@radondb/kube/resources';
 import { cachedPart } from '../../src/cached-objects.ts';
-import { reportIncompleteArchives } from '../../src/kinds/cluster/archive-events.ts';
+import { reportIncompleteArchives } from '../../src/kinds/cluster/status/archive-events.ts';
 
 test('the warning of a deleted primary about its archive becomes one event and one log line', () => {
   const notes = [];

@@ -4,7 +4,7 @@ import { objectKey } from '@radondb/kube/clusters';
 import { PODS } from '@radondb/kube/resources';
 import { Registry } from 'prom-client';
 import { cachedPart } from '../../src/cached-objects.ts';
-import { registerConditionMetrics } from '../../src/kinds/cluster/metrics.ts';
+import { registerConditionMetrics } from '../../src/kinds/cluster/status/metrics.ts';
 import { outOfMemory, withOomCauses } from '../../src/kinds/cluster/status/out-of-memory.ts';
 
 const time = (seconds: number): string => new Date(seconds * 1_000).toISOString();

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MemberReport } from '@radondb/api';
 import { viewCluster } from '@radondb/api/status';
-import type { PodFacts } from '../../src/kinds/cluster/pod-facts.ts';
-import { nextRolloutStep } from '../../src/kinds/cluster/rollout.ts';
+import type { PodFacts } from '../../src/kinds/cluster/facts/pods.ts';
+import { nextRolloutStep } from '../../src/kinds/cluster/rollout/next-step.ts';
 import { converge } from './reconcile-once.ts';
 import { World } from './world.ts';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { EXPIRES_AFTER, IN_USE } from '@radondb/api';
 import { ApiError } from '@radondb/kube';
 import { scratchName } from '@radondb/kube/clusters';
-import { hasExpired, ScratchExpiry } from '../../src/kinds/cluster/scratch-expiry.ts';
+import { hasExpired, ScratchExpiry } from '../../src/kinds/cluster/restore/scratch-expiry.ts';
 
 const [MINUTE, DAY] = [60_000, 86_400_000];
 const START = Date.UTC(2026, 2, 1);

@@ -6,7 +6,7 @@ import { compareServers, type EqualTables } from '@radondb/mysql/rows';
 import type { SchemaSelection } from '@radondb/mysql/sql';
 import type { WorkerContext } from '@radondb/runtime/worker';
 import { checkSource } from './check/check-source.ts';
-import { copySource } from './copy/copy-source.ts';
+import { copySource } from './load/copy-source.ts';
 
 export type MigrationInput = {
   readonly source: ServerLogin;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { cascadesOf } from '../src/copy/cascades.ts';
-import { keyValue } from '../src/copy/key-values.ts';
-import { tablesChangedBy } from '../src/copy/logged-statement.ts';
+import { cascadesOf } from '../src/load/cascades.ts';
+import { keyValue } from '../src/load/key-values.ts';
+import { tablesChangedBy } from '../src/load/logged-statement.ts';
 
 const SEEDED = { seed: 38, numRuns: 200 };
 const bytes = (text) => Buffer.from(text).toString('latin1');

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
 import { EVENT_TYPE } from '@radondb/mysql/binlog';
 import { ByteConnection } from '@radondb/mysql/client';
-import { catchUp } from '../src/copy/catch-up.ts';
+import { catchUp } from '../src/load/catch-up.ts';
 
 const UUID = '00000000-0000-4000-8000-000000000001';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupFolder } from '@radondb/api/backup';
 import { openStore, readObject } from '@radondb/backup/store';
-import { copyCluster } from '../../../lib/backup/src/copy/copy-cluster.ts';
+import { copyCluster } from '../../../lib/backup/src/second-store/copy-cluster.ts';
 import { aFolder, aStore, FOLDER, TIMELINE } from '../../../lib/backup/test/archiver/an-archive.ts';
 import { startAzurite, startFakeGcs } from '../../support/cloud-stores.ts';
 import { startMinio, withoutMinio } from '../../support/minio.ts';

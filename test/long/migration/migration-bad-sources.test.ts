@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { checkSource } from '@radondb/migration/check';
 import { compareServers } from '@radondb/mysql/rows';
-import { copySource } from '../../../lib/migration/src/copy/copy-source.ts';
+import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { eventually, NEVER } from '../../support/mysqld-sandbox.ts';

@@ -5,7 +5,7 @@ import { readAccounts } from '@radondb/migration/accounts';
 import { checkSource } from '@radondb/migration/check';
 import { compareServers } from '@radondb/mysql/rows';
 import fc from 'fast-check';
-import { copySource } from '../../../lib/migration/src/copy/copy-source.ts';
+import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { name, TYPES } from '../../support/column-values.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';

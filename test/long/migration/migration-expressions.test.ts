@@ -9,7 +9,7 @@ import {
   openReader,
   withSessions,
 } from '@radondb/mysql/rows';
-import { copySource } from '../../../lib/migration/src/copy/copy-source.ts';
+import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { NEVER } from '../../support/mysqld-sandbox.ts';

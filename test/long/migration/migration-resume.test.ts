@@ -4,7 +4,7 @@ import { after, before, beforeEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareServers } from '@radondb/mysql/rows';
 import fc from 'fast-check';
-import { copySource } from '../../../lib/migration/src/copy/copy-source.ts';
+import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { TYPES } from '../../support/column-values.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';

@@ -9,7 +9,7 @@ import { filterFailed } from '../../../agent/src/member/migration/schema-guard.t
 import { createChannel } from '../../../agent/src/migration/channel.ts';
 import { CrossingStatements } from '../../../agent/src/migration/crossing-statements.ts';
 import { readDefinitionsStamp } from '../../../agent/src/migration/definitions-stamp.ts';
-import { copySource } from '../../../lib/migration/src/copy/copy-source.ts';
+import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { eventually, NEVER } from '../../support/mysqld-sandbox.ts';

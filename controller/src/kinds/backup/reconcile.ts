@@ -15,8 +15,8 @@ import {
 } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
-import { agentImageFor } from '../cluster/agent-image.ts';
 import { homeOf } from '../cluster/copy/observe.ts';
+import { agentImageFor } from '../cluster/rollout/agent-image.ts';
 import type { KindContext } from '../kind.ts';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { backupsOf, clusterKeyOf, isSnapshot, type StoredBackup } from '../stored-backups.ts';

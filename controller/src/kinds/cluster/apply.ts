@@ -22,14 +22,12 @@ import { NETWORK_POLICIES, PODS, SECRETS, SERVICES, STATEFUL_SETS } from '@radon
 import { messageOf } from '@radondb/runtime';
 import { renewCertificates } from '../../certificates/certificates.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
-import { admittedAs } from './admitted.ts';
-import { applicationNames } from './credentials.ts';
-import { findForeign, findForeignClaim } from './foreign.ts';
-import { newInternalPasswords, newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
+import { admittedAs } from './objects/admitted.ts';
+import { findForeign, findForeignClaim } from './objects/foreign.ts';
+import { blocksNothing, isDenial, needsNothing } from './objects/refusals.ts';
 import type { Admitted, Observation } from './observation.ts';
 import { orderOperation, storeOperations } from './operations/carry-out.ts';
-import { blocksNothing, isDenial, needsNothing } from './refusals.ts';
 import { covers } from './resources/covers.ts';
 import { NOT_PRUNED } from './resources/metadata.ts';
 import type { DesiredObject } from './resources/model.ts';
@@ -41,6 +39,8 @@ import {
   tlsSecret,
 } from './resources/secrets.ts';
 import { sendStage } from './restore/stage.ts';
+import { applicationNames } from './secrets/credentials.ts';
+import { newInternalPasswords, newPassword } from './secrets/generate.ts';
 import { applyClaim, createClaim, deleteClaim } from './storage/carry-out.ts';
 
 /** With a single field manager, server-side apply removes the fields that are no longer sent. */

@@ -28,8 +28,8 @@ import type { KubeObject, KubeReader, ObjectName, Resource } from '@radondb/kube
 import { objectKey, targetOf } from '@radondb/kube/clusters';
 import * as resources from '@radondb/kube/resources';
 import type { StoredBackup } from '../stored-backups.ts';
-import { agentImageFor } from './agent-image.ts';
 import { observeCopy } from './copy/observe.ts';
+import { aheadMsOf } from './facts/clocks.ts';
 import { observeMigration } from './migration/settings.ts';
 import type { Observation } from './observation.ts';
 import { observeProxy, type ProxyPods } from './proxy/observe.ts';
@@ -39,7 +39,7 @@ import { proxyPolicyName } from './resources/proxy.ts';
 import { copyAccountName } from './resources/service-account.ts';
 import { observeBootstrap } from './restore/observe-bootstrap.ts';
 import { observeZones } from './roles/observe-zones.ts';
-import { aheadMsOf } from './status/clocks.ts';
+import { agentImageFor } from './rollout/agent-image.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
 import { observeSnapshots } from './storage/observe-snapshots.ts';
 import { observeServerSource } from './tls/observe.ts';

@@ -17,51 +17,52 @@ import {
 import { isMigrating } from '@radondb/api/status';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
-import { computeClusterStatus } from './cluster-status.ts';
 import { planHeld } from './copy/held.ts';
 import { planCopy } from './copy/plan.ts';
 import { restoringPods } from './copy/restoring-pods.ts';
-import { planCredentials } from './credentials.ts';
-import { afterDdl, type DdlWait, ddlCondition, ddlOfVoters } from './ddl-wait.ts';
-import { hidesLag, withinBudget } from './disruption-budget.ts';
+import { type PodFacts, podFacts } from './facts/pods.ts';
+import { lacksSettings, type Revisions } from './facts/revisions.ts';
+import { rolloutRestarts } from './facts/rollout-restart.ts';
+import { storedStatus } from './facts/stored-status.ts';
 import { combine, type FeaturePlan } from './feature.ts';
-import { type Kept, mayLoadHashing, namesOf, settingsInUse } from './kept.ts';
 import { maintenanceGate } from './maintenance/gate.ts';
 import { gateRestarts } from './maintenance/restarts.ts';
+import { planVoters } from './membership/voters.ts';
 import { planMigration } from './migration/plan.ts';
+import { planObjects } from './objects/plan.ts';
+import { lacksReadsLabel } from './objects/read-fallback.ts';
 import type { Observation } from './observation.ts';
 import type { OperationsInput } from './operations/operation.ts';
 import { planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';
-import { type AutomaticPlan, keepAutomatic, planAutomatic } from './plan-automatic.ts';
-import { type BootstrapPlan, planBootstrap } from './plan-bootstrap.ts';
-import { planObjects } from './plan-objects.ts';
-import { planReadOnly } from './plan-read-only.ts';
-import { viewOf } from './plan-rollout.ts';
-import { planSecrets } from './plan-secrets.ts';
-import { planSites } from './plan-sites.ts';
-import { planVoters } from './plan-voters.ts';
-import { afterFlush, deletePod, planHibernation } from './planned-stop.ts';
-import { type PodFacts, podFacts } from './pod-facts.ts';
+import { mayLoadHashing, namesOf, type PersistedState, settingsInUse } from './persisted-state.ts';
 import { planProxy } from './proxy/plan.ts';
-import { lacksReadsLabel } from './read-fallback.ts';
+import { planReadOnly } from './read-only/plan.ts';
 import { clusterConfig, configureRequest } from './resources/config-map.ts';
 import type { ClusterModel } from './resources/model.ts';
 import { modelOf } from './resources/model-of.ts';
-import { AGENT_UPDATE, isCurrent, restartsOf } from './restart-causes.ts';
-import { fencedForRestore } from './restores.ts';
-import { lacksSettings, type Revisions } from './revisions.ts';
+import { type BootstrapPlan, planBootstrap } from './restore/bootstrap.ts';
+import { fencedForRestore } from './restore/in-place.ts';
 import { electionSettings, selectRoles } from './roles/select.ts';
-import type { RolloutStep } from './rollout.ts';
-import { rolloutRestarts } from './rollout-restart.ts';
-import { keptProblems } from './spec-problems.ts';
+import { afterDdl, type DdlWait, ddlCondition, ddlOfVoters } from './rollout/ddl-wait.ts';
+import { hidesLag, withinBudget } from './rollout/disruption-budget.ts';
+import type { RolloutStep } from './rollout/next-step.ts';
+import { viewOf } from './rollout/plan.ts';
+import { afterFlush, deletePod, planHibernation } from './rollout/planned-stop.ts';
+import { AGENT_UPDATE, isCurrent, restartsOf } from './rollout/restart-causes.ts';
+import { planCredentials } from './secrets/credentials.ts';
+import { planSecrets } from './secrets/plan.ts';
+import { siteGaps } from './sites/gaps.ts';
+import { planSites } from './sites/plan.ts';
+import { type AutomaticPlan, keepAutomatic, planAutomatic } from './stages/automatic.ts';
+import { conflictsWithState } from './stages/spec.ts';
+import { computeClusterStatus } from './status/compute.ts';
 import { outOfMemory } from './status/out-of-memory.ts';
-import { storedStatus } from './status/part.ts';
-import { siteGaps } from './status/site-gaps.ts';
+import { needsRemount } from './storage/expansion.ts';
 import { judgeFit } from './storage/fit.ts';
 import { keepStorage, planStorage } from './storage/plan.ts';
 import { planSnapshotClaims } from './storage/snapshot-claims.ts';
-import { harmlessActions, terminatingConditions, unlessAtRisk } from './terminating.ts';
+import { harmlessActions, terminatingConditions, unlessAtRisk } from './storage/terminating.ts';
 import { tlsStatus } from './tls/condition.ts';
 import { planTls, type TlsPlan } from './tls/plan.ts';
 import { planUpdate, type UpdatePlan, updateStatus } from './upgrade/patch.ts';
@@ -93,22 +94,25 @@ export function fleetRequeueMs(clusters: number, plannedMs: number, random: numb
 export function planMysqlCluster(observed: Observation): Plan {
   const { cluster: stored, problems } = readSpec(observed);
   const copy = planCopy(observed, stored && withAutoscaledReaders(observed, stored));
-  const { observation, kept } = copy;
+  const { observation, persisted } = copy;
   const update = planUpdate(observation, copy.cluster);
-  const upgrade = planUpgrade(observation, update.cluster, kept);
+  const upgrade = planUpgrade(observation, update.cluster, persisted);
   const { cluster } = upgrade;
-  const given = kept && { ...kept, version: upgrade.floor };
-  const all = [...problems, ...(cluster === null ? [] : keptProblems(observation, cluster, given))];
+  const given = persisted && { ...persisted, version: upgrade.floor };
+  const all = [
+    ...problems,
+    ...(cluster === null ? [] : conflictsWithState(observation, cluster, given)),
+  ];
   const isPaused = cluster?.spec.paused === true;
   const inForce = specInForce(cluster, all);
-  const { voters, members } = namesOf(kept);
+  const { voters, members } = namesOf(persisted);
   const tls = planTls(observation, inForce, members);
   const work =
-    inForce === null || kept === null
+    inForce === null || persisted === null
       ? keepWork(observation)
       : copy.isHeld
-        ? { ...keepWork(observation), actions: planHeld(observation, inForce, kept) }
-        : planWork(observation, inForce, kept, { tls, upgrade, update });
+        ? { ...keepWork(observation), actions: planHeld(observation, inForce, persisted) }
+        : planWork(observation, inForce, persisted, { tls, upgrade, update });
   const { rollout, pods, unset, ddl } = work;
   const seen: OperationsInput = {
     cluster: observation.cluster,
@@ -116,7 +120,7 @@ export function planMysqlCluster(observed: Observation): Plan {
     now: observation.now,
     members,
     voters,
-    view: viewOf(observation, kept),
+    view: viewOf(observation, persisted),
     pods: podFacts(observation, members),
     rollout,
     rolloutRestarts: rolloutRestarts(observation),
@@ -125,7 +129,7 @@ export function planMysqlCluster(observed: Observation): Plan {
     tls,
     pending: work.automatic.pending,
     ddl,
-    recovery: kept?.isHalted === true ? null : (kept?.recovery?.id ?? null),
+    recovery: persisted?.isHalted === true ? null : (persisted?.recovery?.id ?? null),
   };
   const quorumLoss = cluster === null ? null : planQuorumLoss(cluster.spec, seen);
   const operations = planOperations(seen, quorumLoss?.recovery);
@@ -144,18 +148,18 @@ export function planMysqlCluster(observed: Observation): Plan {
     work.storage,
     upgradeStatus(observation, upgrade, inForce !== null),
     operations,
-    planRestore(planBootstrap(observation, cluster, kept), rollout),
+    planRestore(planBootstrap(observation, cluster, persisted), rollout),
     tlsStatus(observation, inForce, tls),
     siteGaps(observation, cluster),
     outOfMemory(observation),
-    planProxy(observation, inForce, tls, kept?.defaultsVersion),
+    planProxy(observation, inForce, tls, persisted?.defaultsVersion),
     copy,
     { conditions: terminatingConditions(observation, voters) },
   ]);
   const status = computeClusterStatus({
     observation,
     cluster,
-    kept,
+    persisted,
     problems: all,
     isPaused,
     quorumLoss,
@@ -245,30 +249,30 @@ interface EarlierPlans {
 function planWork(
   observation: Observation,
   cluster: CompleteMysqlCluster,
-  kept: Kept,
+  persisted: PersistedState,
   { tls, upgrade, update }: EarlierPlans,
 ): Work {
   const { operator } = observation;
-  const pods = podFacts(observation, namesOf(kept).members);
+  const pods = podFacts(observation, namesOf(persisted).members);
   const secrets = planSecrets(observation, cluster, tls.podRevision);
   if (secrets.digests === null) return { ...keepWork(observation), actions: secrets.actions, pods };
   const gate = maintenanceGate(observation, cluster.spec);
   const [isWindowOpen, upgrading] = [gate.isOpen, effectsOf(upgrade)];
   const { primary } = cluster.spec;
-  const roles = primary && selectRoles(observation, primary, namesOf(kept).voters);
-  const fit = judgeFit(observation, cluster.spec, namesOf(kept).voters);
-  const declared = modelOf({ cluster, kept, secrets: secrets.digests, operator });
-  const view = viewOf(observation, kept);
+  const roles = primary && selectRoles(observation, primary, namesOf(persisted).voters);
+  const fit = judgeFit(observation, cluster.spec, namesOf(persisted).voters);
+  const declared = modelOf({ cluster, persisted, secrets: secrets.digests, operator });
+  const view = viewOf(observation, persisted);
   const ddl = declared.waitForDDL ? ddlOfVoters(view) : null;
   const sized = {
     ...declared,
-    classicHashing: declared.classicHashing && mayLoadHashing(observation, kept),
+    classicHashing: declared.classicHashing && mayLoadHashing(observation, persisted),
     forbidsEvictions: ddl !== null || upgrade.forbidsEvictions || hidesLag(declared, view),
     reachedSeries: upgrade.mysqlVersion,
     ...secrets.recorded,
     lacksReadsLabel: lacksReadsLabel(observation),
     storage: { ...declared.storage, size: fit.claimSize },
-    election: electionSettings(observation, roles, namesOf(kept).voters),
+    election: electionSettings(observation, roles, namesOf(persisted).voters),
     autoscale: autoscaleSettings(observation, cluster),
   };
   const snapshots = planSnapshotClaims(observation, sized);
@@ -281,24 +285,29 @@ function planWork(
     revisions,
     oldCertificates: tls.outdated,
     oldAgents: upgrade.outdated ?? [],
+    remounts: namesOf(persisted).members.filter((member) => needsRemount(observation, member)),
     // An upgrade to another series restarts every member anyway, in an order of its own.
     autoUpdates: cluster.spec.maintenance?.autoUpdate === true && upgrade.status === undefined,
   };
   const gated = gateRestarts({
     observation,
-    gate: upgrading.ignoresWindow || kept.separation?.step ? { ...gate, isOpen: true } : gate,
-    kept,
+    gate: upgrading.ignoresWindow || persisted.separation?.step ? { ...gate, isOpen: true } : gate,
+    persisted,
     model,
     pods,
     restartsOf: (pod) => restartsOf(pod, observation, wanted),
   });
   // An update of the agents counts as a step of the upgrade, not as a pending restart.
   const due = gated.pods.filter(({ restart }) => restart && restart !== AGENT_UPDATE);
-  const step = planGuardedRollout({ observation, kept, objects, pods: gated.pods, model }, upgrade);
+  const step = planGuardedRollout(
+    { observation, persisted, objects, pods: gated.pods, model },
+    upgrade,
+  );
   const next = model.waitForDDL ? afterDdl(step, view) : step;
   // The budget of a held upgrade would block its own restarts, and no eviction competes with them.
   const allowed = upgrade.forbidsEvictions ? next : withinBudget(observation, next, due);
-  const rollout = stop.wait ?? unlessAtRisk(observation, kept, afterFlush(observation, allowed));
+  const rollout =
+    stop.wait ?? unlessAtRisk(observation, persisted, afterFlush(observation, allowed));
   // A pod that waits for the maintenance window still gets settings, and readers come and go.
   const stays = (pod: PodFacts): boolean =>
     isCurrent(pod, objects) || gated.deferred.includes(pod.name);
@@ -307,7 +316,15 @@ function planWork(
   const isUpgrading =
     upgrade.status?.members === undefined &&
     pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
-  const storage = planStorage({ observation, cluster, kept, model, fit, rollout, isWindowOpen });
+  const storage = planStorage({
+    observation,
+    cluster,
+    persisted,
+    model,
+    fit,
+    rollout,
+    isWindowOpen,
+  });
   const automatic = planAutomatic({
     observation,
     cluster,
@@ -324,9 +341,9 @@ function planWork(
       ...planSites(observation, model),
       ...secrets.actions,
       ...snapshots.withClaims(stop.actions),
-      ...planVoters(observation, cluster, kept, isUpgrading, storage.voters),
+      ...planVoters(observation, cluster, persisted, isUpgrading, storage.voters),
       ...configureActions(model, unset),
-      ...planFences(observation, kept),
+      ...planFences(observation, persisted),
       ...rolloutActions(observation, rollout),
     ],
     isBusy: rollout.kind !== 'done',
@@ -357,9 +374,9 @@ function membersLackingSettings(
  * Fences the members that the annotation or a restore names, and unfences the rest. Agents without
  * manual fencing are skipped.
  */
-function planFences(observation: Observation, kept: Kept): readonly Action[] {
+function planFences(observation: Observation, persisted: PersistedState): readonly Action[] {
   const { cluster, reports } = observation;
-  const { members, voters } = namesOf(kept);
+  const { members, voters } = namesOf(persisted);
   const forRestore = fencedForRestore(observation, voters);
   const wanted = [...readFencedMembers(cluster.metadata.annotations), ...forRestore];
   return members.flatMap((member): readonly Action[] => {

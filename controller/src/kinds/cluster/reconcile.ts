@@ -19,15 +19,15 @@ import {
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { EVENT_REASONS, type EventReason, type Plan } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
-import { DisconnectionEvents } from './disconnection-events.ts';
+import { isDenial, withRefusals } from './objects/refusals.ts';
 import type { Admitted, Observation } from './observation.ts';
 import { type ObserveDeps, observe } from './observe.ts';
 import { storeOperations } from './operations/carry-out.ts';
 import { inheritedRefusals } from './operations/inherited.ts';
 import { fleetRequeueMs, planMysqlCluster } from './plan.ts';
-import { isDenial, withRefusals } from './refusals.ts';
-import { ScratchExpiry } from './scratch-expiry.ts';
-import { SwitchoverBackoff } from './switchover-backoff.ts';
+import { ScratchExpiry } from './restore/scratch-expiry.ts';
+import { SwitchoverBackoff } from './rollout/switchover-backoff.ts';
+import { DisconnectionEvents } from './status/disconnection-events.ts';
 
 /** The status has a different field manager than the child objects. */
 export const STATUS_MANAGER = 'radondb-controller-status';

@@ -12,7 +12,7 @@ import { describeRestored, describeRestoreProgress, isMigrating } from '@radondb
 import type { Restore, RestoreStatus } from '@radondb/api/v1';
 import { type ResolvedSource, SourceError } from '@radondb/kube/clusters';
 import type { Verdict } from '../accounts/verdict.ts';
-import { openPrimary } from '../cluster/open-primary.ts';
+import { openPrimary } from '../cluster/facts/open-primary.ts';
 import type { StageOrder } from '../cluster/restore/stage.ts';
 import { differingMembers } from '../cluster/verify/differing.ts';
 import { hasReturned, restoreIdOf } from './origin.ts';

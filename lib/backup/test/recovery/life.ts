@@ -8,10 +8,10 @@ import { markDamaged } from '../../src/archiver/catalog.ts';
 import { listBackups } from '../../src/backups/catalog.ts';
 import { asJson, markFailed } from '../../src/backups/marks.ts';
 import { writeRecord } from '../../src/backups/records.ts';
-import { copyCluster } from '../../src/copy/copy-cluster.ts';
 import { backupTime } from '../../src/job/clocks.ts';
 import type { Job } from '../../src/job/job.ts';
 import { retain } from '../../src/job/retain.ts';
+import { copyCluster } from '../../src/second-store/copy-cluster.ts';
 import {
   checkCopy,
   checkCopyIsCurrent,

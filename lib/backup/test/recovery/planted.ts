@@ -47,7 +47,7 @@ export const BUGS: Readonly<Record<string, readonly [string, string, string, Reg
     2,
   ],
   'the copy leaves out the archive': [
-    'copy/timeline.ts',
+    'second-store/timeline.ts',
     'this.copy.catalog.backups.length === 0',
     'true',
     /^R4/,

@@ -9,7 +9,7 @@ import {
 import type { ByteConnection } from '@radondb/mysql/client';
 import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
 import type { SchemaSelection } from '@radondb/mysql/sql';
-import { readDefiners } from '../copy/source-schema.ts';
+import { readDefiners } from '../load/source-schema.ts';
 
 export interface SourceAccount extends ObservedAccount {
   /** In hexadecimal. */

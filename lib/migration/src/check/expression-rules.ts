@@ -20,8 +20,8 @@ import {
   variesBySession,
 } from '@radondb/mysql/rows';
 import { quoteName } from '@radondb/mysql/sql';
-import type { SourceTable } from '../copy/source-schema.ts';
 import { about } from '../finding.ts';
+import type { SourceTable } from '../load/source-schema.ts';
 
 const RANGE_BYTES = 1024 * 1024;
 /** The check is repeated while it fails, so it must not keep the source busy. */

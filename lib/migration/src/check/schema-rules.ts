@@ -13,9 +13,9 @@ import {
   reservedWordsIn,
   splitProgram,
 } from '@radondb/mysql/sql';
-import type { SourceSchema, SourceTable } from '../copy/source-schema.ts';
-import { storageEdits } from '../copy/target-statements.ts';
 import { about } from '../finding.ts';
+import type { SourceSchema, SourceTable } from '../load/source-schema.ts';
+import { storageEdits } from '../load/target-statements.ts';
 
 const MAX_STATEMENTS = 10;
 

@@ -11,9 +11,9 @@ import {
   unquote,
   usesOf,
 } from '@radondb/mysql/sql';
-import { parseTable, parseView } from '../copy/for-target.ts';
-import type { SourceSchema } from '../copy/source-schema.ts';
 import { about } from '../finding.ts';
+import { parseTable, parseView } from '../load/for-target.ts';
+import type { SourceSchema } from '../load/source-schema.ts';
 import type { ServerFacts } from './server-facts.ts';
 
 interface Definition {

@@ -2,7 +2,7 @@
 
 import { type ByteConnection, SqlError } from '@radondb/mysql/client';
 import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
-import { countPreparedXa, longWriters, usesXa } from '../copy/source-activity.ts';
+import { countPreparedXa, longWriters, usesXa } from '../load/source-activity.ts';
 import { isProviderAccount, type Provider, providerOf } from '../provider.ts';
 
 const LONG_WRITER_SECONDS = 10;

@@ -9,9 +9,9 @@ import { targetOf } from '@radondb/kube/clusters';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
 import { contentDigest } from '../../../content-digest.ts';
-import { keptDecisions } from '../../cluster/kept.ts';
+import { storedStatus } from '../../cluster/facts/stored-status.ts';
 import type { Observation } from '../../cluster/observation.ts';
-import { storedStatus } from '../../cluster/status/part.ts';
+import { persistedState } from '../../cluster/persisted-state.ts';
 import { stamped } from '../../stamped.ts';
 import { moveRequest } from '../copies.ts';
 import { activeSiteOf } from '../observe-cluster.ts';
@@ -159,7 +159,7 @@ export class AccountSweeps {
     const { cluster } = observation;
     const namespaces = new Map(cachedObjects(this.#deps, names));
     const isOfFirstRelease =
-      keptDecisions(observation, null)?.defaultsVersion === FIRST_DEFAULTS_VERSION;
+      persistedState(observation, null)?.defaultsVersion === FIRST_DEFAULTS_VERSION;
     const seen = { ...marked, cluster, isOfFirstRelease, namespaces };
     const cached = planSweep(seen);
     const changing = cached.filter(isChange).map(({ account }) => namespaceOf(account.owner.name));

@@ -4,10 +4,10 @@ import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ClusterView, ConditionDraft } from '@radondb/api/status';
 import type { AutoscaleStatus } from '@radondb/api/v1';
 import { EVENT_REASONS as E, type EventReason, type PlannedEvent } from '../actions.ts';
+import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { storedReason } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { storedReason } from '../status/part.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import type { Measurement, Policy, ScaleDecision } from './decide.ts';
 
 interface Scaling {

@@ -2,7 +2,7 @@
 import { isReaderName, readerNames, readQuantity } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status';
 import type { Autoscale } from '@radondb/api/v1';
-import type { PodFacts } from '../pod-facts.ts';
+import type { PodFacts } from '../facts/pods.ts';
 import type { Measurement } from './decide.ts';
 
 const METRICS = ['cpu', 'activeSessions', 'connections'] as const;

@@ -6,11 +6,11 @@ import { type CompleteMysqlCluster, parseDurationMs, readerNames } from '@radond
 import type { AutoscaleSettings } from '@radondb/api/agent-protocol';
 import type { ClusterView } from '@radondb/api/status';
 import { AUTOSCALE_DEFAULTS, type Autoscale } from '@radondb/api/v1';
+import type { PodFacts } from '../facts/pods.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { readConfig } from '../kept.ts';
 import type { Observation } from '../observation.ts';
-import type { PodFacts } from '../pod-facts.ts';
-import { storedStatus } from '../status/part.ts';
+import { readConfig } from '../persisted-state.ts';
 import { decideReaders, type Policy } from './decide.ts';
 import { describeScaling } from './describe.ts';
 import { measure } from './measure.ts';

@@ -7,9 +7,9 @@ import {
   separateCommand,
 } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
+import { openPrimary } from '../facts/open-primary.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
-import { storedStatus } from '../status/part.ts';
 import { describeVolumes } from './choose-volume.ts';
 import { restoringPods } from './restoring-pods.ts';
 import { OLD_AGENT_IMAGE, type Step } from './steps.ts';

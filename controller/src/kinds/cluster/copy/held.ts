@@ -8,32 +8,32 @@ import {
 } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Action } from '../actions.ts';
-import { type Kept, namesOf, readConfig } from '../kept.ts';
+import { planObjects } from '../objects/plan.ts';
 import type { Observation } from '../observation.ts';
-import { planObjects } from '../plan-objects.ts';
-import { planSecrets } from '../plan-secrets.ts';
+import { namesOf, type PersistedState, readConfig } from '../persisted-state.ts';
 import { modelOf } from '../resources/model-of.ts';
+import { planSecrets } from '../secrets/plan.ts';
 import { planTls } from '../tls/plan.ts';
 import { restoringPods } from './restoring-pods.ts';
 
 export function planHeld(
   observation: Observation,
   cluster: CompleteMysqlCluster,
-  kept: Kept,
+  persisted: PersistedState,
 ): readonly Action[] {
-  const { separation } = kept;
+  const { separation } = persisted;
   const isStopped =
     separation?.step === 'compare' && readConfig(observation)?.separation?.step === 'stop';
   // No rollout compares the revisions of these pods.
   const secrets = { tls: '', credentials: '' };
-  const model = modelOf({ cluster, kept, secrets, operator: observation.operator });
+  const model = modelOf({ cluster, persisted, secrets, operator: observation.operator });
   const isRestoring = restoringPods(observation).length > 0;
   const objects = planObjects(observation, model)
     // A StatefulSet without replicas would adopt the pods and delete them.
     .actions.filter((it) => it.do !== 'event' && !(isRestoring && isOfStatefulSet(it)))
     .map((it) => ifUnchanged(observation, it));
   return [
-    ...planOwnSecrets(observation, cluster, kept, isStopped && separation.isCopy),
+    ...planOwnSecrets(observation, cluster, persisted, isStopped && separation.isCopy),
     ...objects,
   ];
 }
@@ -42,7 +42,7 @@ export function planHeld(
 function planOwnSecrets(
   observation: Observation,
   cluster: CompleteMysqlCluster,
-  kept: Kept,
+  persisted: PersistedState,
   replaces: boolean,
 ): readonly Action[] {
   const objects = new Map(observation.objects);
@@ -50,9 +50,9 @@ function planOwnSecrets(
     objects.delete(objectKey('Secret', nameOf(cluster.metadata.name)));
   const seen = { ...observation, objects };
   // The original's CA must not sign anything for the copy.
-  const mayIssue = kept.separation?.step !== 'stop';
+  const mayIssue = persisted.separation?.step !== 'stop';
   return [
-    ...(mayIssue ? planTls(seen, cluster, namesOf(kept).members).actions : []),
+    ...(mayIssue ? planTls(seen, cluster, namesOf(persisted).members).actions : []),
     ...planSecrets(seen, cluster, null).actions,
   ].map((it) =>
     it.do === 'renew-certificates' || it.do === 'generate-internal' ? { ...it, replaces } : it,

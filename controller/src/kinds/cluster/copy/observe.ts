@@ -3,8 +3,8 @@ import type { MemberClient } from '@radondb/agent-client';
 import type { KubeObject, KubeReader, ObjectName, Resource } from '@radondb/kube';
 import { targetOf } from '@radondb/kube/clusters';
 import { NAMESPACES } from '@radondb/kube/resources';
-import { readConfig } from '../kept.ts';
 import type { Observation } from '../observation.ts';
+import { readConfig } from '../persisted-state.ts';
 import { stampOf } from '../resources/stamp.ts';
 import { voterClaims } from './origin.ts';
 

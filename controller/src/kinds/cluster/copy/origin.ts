@@ -10,10 +10,10 @@ import {
 } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { objectKey, secretTexts } from '@radondb/kube/clusters';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 import { CLUSTER_ID_LABEL } from '../resources/metadata.ts';
 import { folderOf, type Stamp, stampOf } from '../resources/stamp.ts';
-import { storedStatus } from '../status/part.ts';
 import { peerOf } from './suspended.ts';
 
 export interface Origin extends Omit<Stamp, 'uid'> {

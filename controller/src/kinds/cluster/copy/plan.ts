@@ -12,12 +12,12 @@ import {
 } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { SERVICE_ACCOUNTS } from '@radondb/kube/resources';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { type Kept, keptDecisions, namesOf, readConfig } from '../kept.ts';
 import type { Observation } from '../observation.ts';
+import { namesOf, type PersistedState, persistedState, readConfig } from '../persisted-state.ts';
 import { firstMembers, readersOf } from '../resources/model-of.ts';
 import { stampOf } from '../resources/stamp.ts';
-import { storedStatus } from '../status/part.ts';
 import { separationConditions, wentBackConditions } from './describe.ts';
 import { originOf, voterClaims, withoutVolumes } from './origin.ts';
 import { beginCopy, beginNewTimeline, nextStep, type Step } from './steps.ts';
@@ -27,7 +27,7 @@ export interface CopyPlan extends FeaturePlan {
   /** Both are without the parts of the spec that belong to the original. */
   readonly observation: Observation;
   readonly cluster: CompleteMysqlCluster | null;
-  readonly kept: Kept | null;
+  readonly persisted: PersistedState | null;
   /** No member may run mysqld, and `planHeld` replaces the usual work. */
   readonly isHeld: boolean;
 }
@@ -42,21 +42,21 @@ export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null)
   const visible = cluster && separation ? asSeenByCopy(seen, cluster, separation) : seen;
   // A member that still answers has the former identity.
   const observation = isHeld ? { ...visible, reports: new Map() } : visible;
-  const usual = keptDecisions(observation, cluster?.spec ?? null);
+  const usual = persistedState(observation, cluster?.spec ?? null);
   const account = objectKey(SERVICE_ACCOUNTS.kind, statefulSetName(seen.cluster.metadata.name));
-  const kept = usual && {
+  const persisted = usual && {
     ...(step && isHeld ? withIdentity(seen, usual, step) : usual),
     home: seen.home,
     serviceAccountUid: seen.objects.get(account)?.metadata.uid ?? config?.serviceAccountUid,
     separation,
   };
   const { formerNamespaces = [] } = separation ?? {};
-  const { voters } = namesOf(kept);
+  const { voters } = namesOf(persisted);
   const reason = SEPARATION_REASONS.requestIgnored;
   return {
     observation,
     cluster,
-    kept,
+    persisted,
     isHeld,
     isBusy: separation?.step !== undefined,
     fields: formerNamespaces.length > 0 ? { copy: { formerNamespaces } } : {},
@@ -64,7 +64,7 @@ export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null)
       ...(step && wanted
         ? separationConditions({ observation: seen, cluster: wanted, voters }, step)
         : []),
-      ...wentBackConditions(observation, voters, kept?.clusterId ?? ''),
+      ...wentBackConditions(observation, voters, persisted?.clusterId ?? ''),
       ...(obstacle
         ? [{ type: SEPARATED, status: 'False', reason, message: obstacle } as const]
         : []),
@@ -109,17 +109,21 @@ function decide(
   return { step, obstacle: `Cannot start the new timeline of ${SEPARATE_ANNOTATION}: ${begun}.` };
 }
 
-function withIdentity({ cluster }: Observation, kept: Kept, step: Step): Kept {
+function withIdentity(
+  { cluster }: Observation,
+  persisted: PersistedState,
+  step: Step,
+): PersistedState {
   const { name, namespace = 'default' } = cluster.metadata;
   const { clusterId, recovery, separation } = step;
   const identity = { name, namespace, clusterId };
-  const { recovery: _ofOriginal, ...rest } = kept;
+  const { recovery: _ofOriginal, ...rest } = persisted;
   return {
     ...rest,
     clusterId,
     ...(recovery && { recovery }),
-    members: firstMembers(identity, kept.members.length),
-    readers: kept.readers && readersOf(identity, kept.readers.length),
+    members: firstMembers(identity, persisted.members.length),
+    readers: persisted.readers && readersOf(identity, persisted.readers.length),
     bootstrap: false,
     isHalted: separation.step !== 'compare',
   };

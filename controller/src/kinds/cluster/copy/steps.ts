@@ -14,13 +14,13 @@ import {
 } from '@radondb/api';
 import type { HeldVolume } from '@radondb/api/agent-protocol';
 import { isFinished } from '@radondb/api/status';
-import { hasStopped } from '../incarnation.ts';
+import { hasStopped } from '../cluster-id.ts';
+import { openPrimary } from '../facts/open-primary.ts';
+import { hasStartedWith } from '../facts/revisions.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
 import { folderOf } from '../resources/stamp.ts';
-import { hasStartedWith } from '../revisions.ts';
 import { failedAgentConditions } from '../status/failed-agents.ts';
-import { storedStatus } from '../status/part.ts';
 import { chooseVolume, type Volumes } from './choose-volume.ts';
 import { type Origin, voterClaims } from './origin.ts';
 import { peerOf } from './suspended.ts';

@@ -3,12 +3,10 @@ import {
   type CompleteMysqlCluster,
   isWithin,
   type MaintenanceWindow,
-  type OperationName,
-  readRequest,
   windowAt,
 } from '@radondb/api';
+import { isRequested } from '../facts/requests.ts';
 import type { Observation } from '../observation.ts';
-import { storedStatus } from '../status/part.ts';
 
 export interface MaintenanceGate {
   /** There is no `spec.maintenance`, its window is open, or the user has overridden it. */
@@ -27,14 +25,4 @@ export function maintenanceGate(
   if (maintenance === undefined) return { isOpen: true, isOverridden, window: null };
   const window = windowAt(maintenance, observation.nowMs);
   return { isOpen: isOverridden || isWithin(window, observation.nowMs), isOverridden, window };
-}
-
-/** The annotation requests the operation, and it has not ended. */
-export function isRequested(observation: Observation, name: OperationName): boolean {
-  const request = readRequest(name, observation.cluster.metadata.annotations);
-  if (request === null || 'problem' in request) return false;
-  const record = storedStatus(observation).operations?.find(
-    ({ operation, id }) => operation === name && id === request.id,
-  );
-  return record === undefined || record.state === 'Running';
 }

@@ -1,14 +1,15 @@
 /** Which restarts wait for the maintenance window. Pure. */
 import { loginRefusalOf } from '@radondb/api/agent-protocol';
 import { rejectionOf } from '@radondb/api/status';
-import type { Kept } from '../kept.ts';
+import type { PodFacts, Restart } from '../facts/pods.ts';
+import { isRequested } from '../facts/requests.ts';
+import { awaitsRolloutRestart } from '../facts/rollout-restart.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import type { PodFacts, Restart } from '../pod-facts.ts';
+import type { PersistedState } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
-import { awaitsRolloutRestart } from '../rollout-restart.ts';
-import { storedStatus } from '../status/part.ts';
-import { tlsStateOf } from '../tls-state.ts';
-import { isRequested, type MaintenanceGate } from './gate.ts';
+import { tlsStateOf } from '../tls/state.ts';
+import type { MaintenanceGate } from './gate.ts';
 
 /** Certificates are renewed four months early. Only an old agent needs a restart for them. */
 const CERTIFICATES_WAIT_MS = 30 * 24 * 3_600_000;
@@ -26,15 +27,15 @@ export interface GatedRestarts {
 export function gateRestarts(input: {
   readonly observation: Observation;
   readonly gate: MaintenanceGate;
-  readonly kept: Kept;
+  readonly persisted: PersistedState;
   readonly model: ClusterModel;
   readonly pods: readonly PodFacts[];
   readonly restartsOf: (pod: PodFacts) => readonly Restart[];
 }): GatedRestarts {
-  const { observation, gate, kept, model, pods, restartsOf } = input;
+  const { observation, gate, persisted, model, pods, restartsOf } = input;
   const needsWindow = (pod: PodFacts): boolean => restartsOf(pod).some((it) => it.waitsForWindow);
   const outdated = model.running === 0 ? [] : pods.filter(needsWindow);
-  const isNew = kept.bootstrap || kept.isRestoring === true;
+  const isNew = persisted.bootstrap || persisted.isRestoring === true;
   const mustWait = !gate.isOpen && !isNew && !isUrgent(observation, model.secrets);
   const canWait = (pod: PodFacts): boolean =>
     !needsRepair(observation, pod) && !awaitsRolloutRestart(observation, pod.name);

@@ -2,10 +2,10 @@
 import type { ConditionDraft } from '@radondb/api/status';
 import type { MaintenanceStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { storedReason, storedStatus } from '../status/part.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import type { MaintenanceGate } from './gate.ts';
 import type { GatedRestarts } from './restarts.ts';
 

@@ -12,10 +12,10 @@ import {
 import { describeMigrationProgress } from '@radondb/api/status';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { type Action, EVENT_REASONS } from '../actions.ts';
+import { openPrimary } from '../facts/open-primary.ts';
+import { lacksRestart, type Revisions } from '../facts/revisions.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
-import { lacksRestart, type Revisions } from '../revisions.ts';
 import { withoutCutOver } from './settings.ts';
 
 const CUTTING_OVER_MS = 100;

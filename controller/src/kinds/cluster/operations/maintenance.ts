@@ -1,6 +1,6 @@
 /** Overrides the maintenance window until nothing is pending. The plan does the work. Pure. */
 
-import { describeStep } from '../rollout.ts';
+import { describeStep } from '../rollout/next-step.ts';
 import { commonRefusal, suspended } from './checks.ts';
 import type { Operation, RequestOf } from './operation.ts';
 import { ended, withMessage } from './record.ts';

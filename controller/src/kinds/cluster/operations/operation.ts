@@ -4,10 +4,10 @@ import type { MemberClient, MemberTarget } from '@radondb/agent-client';
 import type { BadRequest, OperationName, OperationRequest, OperationStatus } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status';
 import type { KubeObject } from '@radondb/kube';
-import type { DdlWait } from '../ddl-wait.ts';
-import type { PodFacts } from '../pod-facts.ts';
-import type { RolloutStep } from '../rollout.ts';
-import type { TlsState } from '../tls-state.ts';
+import type { PodFacts } from '../facts/pods.ts';
+import type { DdlWait } from '../rollout/ddl-wait.ts';
+import type { RolloutStep } from '../rollout/next-step.ts';
+import type { TlsState } from '../tls/state.ts';
 
 export interface OperationsInput {
   readonly cluster: KubeObject;
@@ -34,7 +34,7 @@ export interface OperationsInput {
   readonly isValid: boolean;
   /**
    * The ID of the recovery or restore that is restarting the cluster from one member's data (see
-   * ../incarnation.ts). Null if there is none, or while the members are stopped for it.
+   * ../cluster-id.ts). Null if there is none, or while the members are stopped for it.
    */
   readonly recovery: string | null;
 }

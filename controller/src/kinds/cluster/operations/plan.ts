@@ -29,12 +29,6 @@ export function recordsOf(cluster: KubeObject): readonly OperationStatus[] {
   return (cluster['status'] as MysqlClusterStatus | undefined)?.operations ?? [];
 }
 
-export function isAskedToRestart(cluster: KubeObject, podUid: string): boolean {
-  return recordsOf(cluster).some(
-    (it) => it.operation === 'restart-member' && isRunning(it) && it.podUid === podUid,
-  );
-}
-
 /** @param due a recovery that `ha.quorumLossPolicy` asks for now */
 export function planOperations(input: OperationsInput, due?: OperationStatus): OperationsPlan {
   const before = recordsOf(input.cluster);

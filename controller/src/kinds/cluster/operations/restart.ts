@@ -2,8 +2,8 @@
  * Restarts of all members or of one. The rollout performs them; these operations track it. Pure.
  */
 import type { MysqlCluster, OperationRequest, OperationStatus } from '@radondb/api';
-import { describeStep } from '../rollout.ts';
-import { groupOfRestart } from '../rollout-restart.ts';
+import { groupOfRestart } from '../facts/rollout-restart.ts';
+import { describeStep } from '../rollout/next-step.ts';
 import { whyNoneMatches } from '../verify/differing.ts';
 import { commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';

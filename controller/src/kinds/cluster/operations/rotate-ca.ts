@@ -1,9 +1,8 @@
 /**
  * Replaces the operator's CA of a cluster. `tls/plan.ts` takes the steps; this tracks them. Pure.
  */
-import type { OperationStatus } from '@radondb/api';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
-import type { TlsState } from '../tls-state.ts';
+import { rotationIdOf, rotationProgress } from '../tls/state.ts';
 import { RETRY_HINT } from './checks.ts';
 import type { Operation, RequestOf } from './operation.ts';
 import { ended, withMessage } from './record.ts';
@@ -36,20 +35,3 @@ export const rotateCa: Operation<RequestOf<'rotate-ca'>> = {
     );
   },
 };
-
-/** An ID can be used again once its record has been forgotten. */
-export function rotationIdOf({ id, startedAt }: OperationStatus): string {
-  return `${id} ${startedAt}`;
-}
-
-/** Null unless two CAs are trusted. */
-export function rotationProgress({ authority, behind }: TlsState, nowMs: number): string | null {
-  const members = behind.join(', ') || 'the members';
-  if (authority['old.crt'] !== undefined)
-    return `Step 2 of 3: waiting for ${members} to use a certificate of the new CA.`;
-  if (authority['next.crt'] === undefined) return null;
-  const promoteAt = authority[STATE_KEYS.promoteAt] ?? '';
-  return behind.length === 0 && nowMs < Date.parse(promoteAt)
-    ? `Step 1 of 3: the CA bundle has both CAs. Clients must load it before ${promoteAt}.`
-    : `Step 1 of 3: waiting for ${members} to trust the new CA.`;
-}

@@ -3,8 +3,8 @@ import { type CompleteMysqlClusterSpec, proxyName, recordOf } from '@radondb/api
 import { DEFAULT_PROXY_REPLICAS } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
+import { isPodReady } from '../facts/pods.ts';
 import type { Observation } from '../observation.ts';
-import { isPodReady } from '../pod-facts.ts';
 import { PROXY_CONTAINER } from '../resources/proxy.ts';
 
 /** Undefined also while it is being deleted. */

@@ -15,8 +15,8 @@ import { messageOf, timeoutSignal } from '@radondb/runtime';
 import { readLimited, responseOf } from '@radondb/runtime/http';
 import { splitBundle } from '../../../certificates/server-certificate.ts';
 import { servedCertificate, serverTrust } from '../../../certificates/server-step.ts';
+import { isPodReady } from '../facts/pods.ts';
 import type { Observation } from '../observation.ts';
-import { isPodReady } from '../pod-facts.ts';
 import { storedSettings } from '../tls/settings.ts';
 
 const ANSWER_WITHIN_MS = 1_500;

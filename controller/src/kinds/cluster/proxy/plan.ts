@@ -25,7 +25,7 @@ import {
 } from '../resources/proxy.ts';
 import type { TlsPlan } from '../tls/plan.ts';
 import { publish, REFRESH_ANNOTATION } from '../tls/publish.ts';
-import { proxySecretTexts } from '../tls-state.ts';
+import { proxySecretTexts } from '../tls/state.ts';
 import { oldAgents, proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
 
 /**

@@ -10,9 +10,9 @@ import type { ConditionDraft } from '@radondb/api/status';
 import { secretTexts } from '@radondb/kube/clusters';
 import { isValidFor } from '../../../certificates/server-certificate.ts';
 import { servedCertificate } from '../../../certificates/server-step.ts';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../facts/reasons.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import { storedStatus } from '../status/part.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../status/reasons.ts';
 import { oldAgents, outdatedCopies, proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
 
 export interface ProxyStatus {

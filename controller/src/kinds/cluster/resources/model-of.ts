@@ -20,7 +20,7 @@ import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 
 /** Decisions that persist between reconciles in the ConfigMap. The ID is also on the volumes. */
-export interface KeptDecisions
+export interface PersistedDecisions
   extends Pick<ClusterModel, 'home' | 'serviceAccountUid' | 'separation'> {
   readonly clusterId: string;
   readonly members: readonly ClusterConfigMember[];
@@ -61,14 +61,14 @@ export interface OperatorSettings extends OperatorModel {
 /** The model of a cluster. `replicas: 0` keeps the members and runs none of them. */
 export function modelOf(options: {
   readonly cluster: CompleteMysqlCluster;
-  readonly kept: KeptDecisions;
+  readonly persisted: PersistedDecisions;
   readonly secrets: ClusterModel['secrets'];
   readonly operator: OperatorSettings;
 }): ClusterModel {
-  const { cluster, kept, secrets, operator } = options;
+  const { cluster, persisted, secrets, operator } = options;
   const { metadata, spec } = cluster;
   const { version, image, config, resources } = spec.mysql;
-  const { readers, isHalted = false, ...decided } = kept;
+  const { readers, isHalted = false, ...decided } = persisted;
   const isStopped = spec.replicas === 0 || isHalted;
   const scratch = scratchOf(metadata);
   return {
@@ -76,18 +76,18 @@ export function modelOf(options: {
     namespace: metadata.namespace ?? 'default',
     uid: metadata.uid ?? '',
     ...decided,
-    running: isStopped ? 0 : kept.members.length,
+    running: isStopped ? 0 : persisted.members.length,
     mysql: {
       version,
       image: image ?? operator.mysqlImages[version],
       config: withDefaultConfig(
         withSlowLog(withoutOperatorValues(config), spec.logs),
-        kept.defaultsVersion,
+        persisted.defaultsVersion,
         version,
       ),
     },
     classicHashing:
-      spec.mysql.classicHashing ?? versionedDefaults(kept.defaultsVersion).classicHashing,
+      spec.mysql.classicHashing ?? versionedDefaults(persisted.defaultsVersion).classicHashing,
     resources: resourcesOf(resources),
     readers:
       readers === null
@@ -102,21 +102,22 @@ export function modelOf(options: {
       className: spec.storage.storageClassName ?? null,
       reclaimPolicy: spec.storage.reclaimPolicy,
     },
-    failover: failoverOf(spec.ha, kept.defaultsVersion),
-    ...haChoicesOf(spec.ha, kept.defaultsVersion),
+    failover: failoverOf(spec.ha, persisted.defaultsVersion),
+    ...haChoicesOf(spec.ha, persisted.defaultsVersion),
     logs: logSettingsOf(config, spec.logs),
     requireTls: spec.tls?.mode === 'required',
     readOnly: spec.readOnly === true,
     maxLagMs: parseDurationMs(spec.ha.maxLag),
-    flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
-    binlogRetention: binlogRetentionOf(spec, kept.defaultsVersion),
+    flowControl: flowControlOf(spec.ha, persisted.defaultsVersion),
+    binlogRetention: binlogRetentionOf(spec, persisted.defaultsVersion),
     maxEvidenceBytes: Math.floor(
       ((readQuantity(spec.storage.size) ?? 0) *
-        versionedDefaults(kept.defaultsVersion).maxEvidencePercent) /
+        versionedDefaults(persisted.defaultsVersion).maxEvidencePercent) /
         100,
     ),
     nodeReservePercent:
-      spec.storage.nodeReservePercent ?? versionedDefaults(kept.defaultsVersion).nodeReservePercent,
+      spec.storage.nodeReservePercent ??
+      versionedDefaults(persisted.defaultsVersion).nodeReservePercent,
     binlogEndpoint: spec.binlog?.endpoint === true,
     singleConsumerAccounts: spec.binlog?.singleConsumerAccounts,
     routing: spec.routing,

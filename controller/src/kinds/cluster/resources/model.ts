@@ -1,5 +1,5 @@
 /**
- * The input of the resource builders: the spec with its defaults, the kept decisions, and the
+ * The input of the resource builders: the spec with its defaults, the persisted state, and the
  * operator's settings.
  */
 

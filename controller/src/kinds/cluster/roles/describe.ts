@@ -2,9 +2,9 @@
 import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import { EVENT_REASONS } from '../actions.ts';
+import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { storedReason } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { storedReason } from '../status/part.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import type { PlacementContext } from './context.ts';
 import type { Placement } from './decide.ts';
 import { ZONE_LABEL } from './observe-zones.ts';

@@ -2,8 +2,8 @@
 import type { ElectionSettings } from '@radondb/api/agent-protocol';
 import type { PrimarySpec } from '@radondb/api/v1';
 import { contentDigest } from '../../../content-digest.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import { storedStatus } from '../status/part.ts';
 import { differingMembers } from '../verify/differing.ts';
 import { verifyStatus } from '../verify/status.ts';
 

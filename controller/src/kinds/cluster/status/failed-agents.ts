@@ -1,8 +1,8 @@
 /** Reports members whose agent refuses to start, and therefore cannot report that itself. Pure. */
 import { CONDITION_REASONS, type Condition, recordOf } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
+import { containerOf, isPodReady } from '../facts/pods.ts';
 import type { Observation } from '../observation.ts';
-import { containerOf, isPodReady } from '../pod-facts.ts';
 
 /** The agent's exit code for a cause that a restart does not remove (sysexits.h). */
 const EX_CONFIG = 78;

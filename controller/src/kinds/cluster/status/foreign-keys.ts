@@ -6,19 +6,19 @@ import {
   withDefaultConfig,
 } from '@radondb/api';
 import { isOn, valueIn } from '@radondb/api/my-cnf';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from './reasons.ts';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
 
 const SETTING = 'innodb_native_foreign_keys';
 
 /** An explicit `false` is the owner's decision, and gets no warning. */
 export function foreignKeyConditions(
   cluster: CompleteMysqlCluster | null,
-  kept: { readonly defaultsVersion: number } | null,
+  persisted: { readonly defaultsVersion: number } | null,
   { mysqlVersion, upgrade }: Pick<MysqlClusterStatus, 'mysqlVersion' | 'upgrade'>,
 ): readonly Pick<Condition, 'type' | 'status' | 'reason' | 'message'>[] {
-  if (cluster === null || kept === null) return [];
+  if (cluster === null || persisted === null) return [];
   const { config, version } = cluster.spec.mysql;
-  const value = valueIn(withDefaultConfig(config, kept.defaultsVersion, version), SETTING);
+  const value = valueIn(withDefaultConfig(config, persisted.defaultsVersion, version), SETTING);
   // The image can have an older series than the spec names.
   const runsNewer = upgrade !== undefined || (mysqlVersion ?? '8.4') !== '8.4';
   if (version === '8.4' || !runsNewer || value !== undefined) return [];

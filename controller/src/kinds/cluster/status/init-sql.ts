@@ -1,8 +1,8 @@
 /** A cluster with `spec.initSql` is not Ready before its primary has run the script. Pure. */
 import type { CompleteMysqlCluster, Condition, MysqlClusterStatus } from '@radondb/api';
 import { INITIALIZED } from '@radondb/api/v1';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import type { Observation } from '../observation.ts';
-import { CONTROLLER_REASONS as R } from './reasons.ts';
 
 type Draft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
 

@@ -1,12 +1,12 @@
 /** Reports a memory limit that has no room for the agent's workers. Pure. */
 import { type CompleteMysqlCluster, type Condition, memoryShortage } from '@radondb/api';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from './reasons.ts';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
 
 export function memoryConditions(
   cluster: CompleteMysqlCluster | null,
-  kept: { readonly defaultsVersion: number } | null,
+  persisted: { readonly defaultsVersion: number } | null,
 ): readonly Pick<Condition, 'type' | 'status' | 'reason' | 'message'>[] {
-  const shortage = cluster && kept && memoryShortage(cluster.spec, kept.defaultsVersion);
+  const shortage = cluster && persisted && memoryShortage(cluster.spec, persisted.defaultsVersion);
   if (shortage === null) return [];
   return [
     {

@@ -2,11 +2,11 @@
 import type { FailoverStatus, MysqlClusterStatus } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { EVENT_REASONS } from '../actions.ts';
+import { containerOf } from '../facts/pods.ts';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { containerOf } from '../pod-facts.ts';
-import { storedStatus } from './part.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from './reasons.ts';
 
 type OomKill = NonNullable<MysqlClusterStatus['oomKills']>[number];
 type Seen = Pick<Observation, 'cluster' | 'objects' | 'reports' | 'nowMs'>;

@@ -1,8 +1,8 @@
 /** Reports voters that one node or one zone would take down together. Pure. */
 import { type Condition, recordOf } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
 import type { Observation } from '../observation.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from './reasons.ts';
 
 /** Fewer voters never survive the loss of one, which `Redundant` already says. */
 const LEAST_VOTERS = 3;

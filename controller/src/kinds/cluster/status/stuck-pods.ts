@@ -5,8 +5,8 @@
 import { recordOf, textOf } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
 import type { KubeObject } from '@radondb/kube';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import type { Observation } from '../observation.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from './reasons.ts';
 
 /** The deletion time of a pod is the end of its grace period, when a kubelet kills it. */
 const OVERDUE_MS = 60_000;

@@ -2,9 +2,9 @@
 import type { ConditionDraft } from '@radondb/api/status';
 import type { StorageStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type EventReason, type PlannedEvent } from '../actions.ts';
+import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { storedReason, storedStatus } from '../status/part.ts';
 import {
   type Notice,
   STORAGE_REASONS as R,

@@ -1,7 +1,7 @@
 /** Which size new claims get, and whether the data fits into it. Pure. */
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
+import { openPrimary } from '../facts/open-primary.ts';
 import type { Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
 import { type Notice, STORAGE_REASONS as R } from './reasons.ts';
 import { replacementOf, volumesOf } from './state.ts';
 import { bytesOf, GIB, isTooLarge, MIB, sizeText, usualSize } from './volume.ts';

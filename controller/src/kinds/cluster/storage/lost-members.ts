@@ -3,7 +3,7 @@ import { parseDurationMs } from '@radondb/api';
 import { quorumOf } from '@radondb/api/status';
 import { DEFAULT_LOST_AFTER, type LostMember } from '@radondb/api/v1';
 import type { Action } from '../actions.ts';
-import { storedStatus } from '../status/part.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import { discard } from './discard.ts';
 import { type Notice, STORAGE_REASONS as R } from './reasons.ts';
 import { isTemplateCurrent, type StorageState, whyNotAllServing } from './state.ts';

@@ -1,7 +1,8 @@
 /** Why no volume may be replaced now, although the members may be healthy. Pure. */
-import type { Kept } from '../kept.ts';
-import type { RolloutStep } from '../rollout.ts';
-import { storedStatus } from '../status/part.ts';
+
+import { storedStatus } from '../facts/stored-status.ts';
+import type { PersistedState } from '../persisted-state.ts';
+import type { RolloutStep } from '../rollout/next-step.ts';
 import type { StorageState } from './state.ts';
 
 const ENDED_RESTORE = /^(Confirmed|Undone|Failed)$/;
@@ -11,13 +12,13 @@ const NEED_BINLOGS: readonly string[] = ['Archiving', 'StandbyCurrent'];
 
 export function replacementObstacle(
   { observation, view, log }: StorageState,
-  { rollout, kept }: { readonly rollout: RolloutStep; readonly kept: Kept },
+  { rollout, persisted }: { readonly rollout: RolloutStep; readonly persisted: PersistedState },
 ): string | null {
   const { operations = [], conditions = [], upgrade } = storedStatus(observation);
   const reports = [...view.members.values()].filter((report) => report !== null);
   if (rollout.kind !== 'done') return 'members are being restarted';
   if (upgrade?.members !== undefined) return 'MySQL is being upgraded';
-  if (kept.migrates === true) return 'the migration has not cut over yet';
+  if (persisted.migrates === true) return 'the migration has not cut over yet';
   const running = operations.find(
     ({ state, operation }) => state === 'Running' && !HARMLESS_OPERATIONS.includes(operation),
   );

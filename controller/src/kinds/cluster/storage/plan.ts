@@ -1,13 +1,13 @@
 /** Expansion, replacement and repair of the volumes of one cluster. Pure. */
 import { type CompleteMysqlCluster, memberNames } from '@radondb/api';
+import { openPrimary } from '../facts/open-primary.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { type Kept, namesOf } from '../kept.ts';
 import type { Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
-import { viewOf } from '../plan-rollout.ts';
+import { namesOf, type PersistedState } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
-import type { RolloutStep } from '../rollout.ts';
-import { storedStatus } from '../status/part.ts';
+import type { RolloutStep } from '../rollout/next-step.ts';
+import { viewOf } from '../rollout/plan.ts';
 import { describeStorage } from './describe.ts';
 import { planStuckPods } from './discard.ts';
 import { planExpansion } from './expansion.ts';
@@ -24,7 +24,7 @@ const REPLACING_MS = 1_000;
 export interface StorageInput {
   readonly observation: Observation;
   readonly cluster: CompleteMysqlCluster;
-  readonly kept: Kept;
+  readonly persisted: PersistedState;
   readonly model: ClusterModel;
   readonly fit: Fit;
   readonly rollout: RolloutStep;
@@ -84,11 +84,11 @@ export function keepStorage(observation: Observation): FeaturePlan {
   return Object.keys(storage).length === 0 ? {} : { fields: { storage } };
 }
 
-function stateOf({ observation, cluster, kept, fit }: StorageInput): StorageState {
-  const view = viewOf(observation, kept);
+function stateOf({ observation, cluster, persisted, fit }: StorageInput): StorageState {
+  const view = viewOf(observation, persisted);
   const { log } = openPrimary(observation) ?? {};
   const isCurrent = view.open && log !== undefined && log.epoch === view.log?.epoch;
-  const { voters, readers } = namesOf(kept);
+  const { voters, readers } = namesOf(persisted);
   return {
     observation,
     spec: cluster.spec,

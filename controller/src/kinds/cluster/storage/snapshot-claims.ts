@@ -6,8 +6,8 @@
 import { claimName, readersSetName, recordOf, statefulSetName } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from '../actions.ts';
-import { readConfig } from '../kept.ts';
 import type { Observation, SnapshotSource } from '../observation.ts';
+import { readConfig } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { FROM_SNAPSHOT, snapshotSource, volumeClaim } from '../resources/volume-claim.ts';
 import { isFromSnapshot } from './exact-size.ts';

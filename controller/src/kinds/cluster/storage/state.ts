@@ -11,10 +11,10 @@ import { type ClusterView, describeMembers } from '@radondb/api/status';
 import type { VolumeReplacement } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
-import { isCatchingUp } from '../catching-up.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
-import { storedStatus } from '../status/part.ts';
+import { isCatchingUp } from '../rollout/catching-up.ts';
 import { type Volume, volumeOf } from './volume.ts';
 
 export interface StorageState {

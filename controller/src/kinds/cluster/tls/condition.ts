@@ -10,14 +10,14 @@ import type { ConditionDraft } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 import { isValidFor } from '../../../certificates/server-certificate.ts';
 import { servedCertificate } from '../../../certificates/server-step.ts';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../facts/reasons.ts';
+import { storedReason } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { rotationProgress } from '../operations/rotate-ca.ts';
-import { storedReason } from '../status/part.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../status/reasons.ts';
 import type { TlsPlan } from './plan.ts';
 import { storedSettings } from './settings.ts';
 import type { ServerSource } from './source.ts';
+import { rotationProgress } from './state.ts';
 
 /** @param cluster null while its spec is not in force */
 export function tlsStatus(

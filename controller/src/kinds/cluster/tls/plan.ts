@@ -25,17 +25,16 @@ import {
   type WantedServer,
 } from '../../../certificates/server-step.ts';
 import { type Action, EVENT_REASONS } from '../actions.ts';
+import { mayIssueCertificates } from '../facts/clocks.ts';
+import { podFacts } from '../facts/pods.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { nonTerminatingNames, type Observation } from '../observation.ts';
-import { recordsOf } from '../operations/plan.ts';
-import { rotationIdOf } from '../operations/rotate-ca.ts';
-import { podFacts } from '../pod-facts.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
-import { mayIssueCertificates } from '../status/clocks.ts';
-import { type TlsState, tlsStateOf } from '../tls-state.ts';
 import { peerCaOf } from './peer-ca.ts';
 import { planPublication } from './publish.ts';
 import { formatSettings, storedSettings, type TlsSettings } from './settings.ts';
+import { rotationIdOf, type TlsState, tlsStateOf } from './state.ts';
 
 export interface TlsPlan extends TlsState, FeaturePlan {
   readonly actions: readonly Action[];
@@ -134,12 +133,12 @@ function wantedServer({ serverSource }: Observation, secretName: string | null):
     : serverSource.found;
 }
 
-function requestedRotation({ cluster }: Observation): Rotation | undefined {
-  const record = recordsOf(cluster).find(
+function requestedRotation(observation: Observation): Rotation | undefined {
+  const record = storedStatus(observation).operations?.find(
     ({ operation, state }) => operation === 'rotate-ca' && state === 'Running',
   );
   if (record === undefined) return undefined;
-  const request = readRequest('rotate-ca', cluster.metadata.annotations);
+  const request = readRequest('rotate-ca', observation.cluster.metadata.annotations);
   const isSame = request?.id === record.id && 'overlapMs' in request;
   return {
     id: rotationIdOf(record),

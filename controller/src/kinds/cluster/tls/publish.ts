@@ -20,16 +20,16 @@ import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
 import { type ClusterNames, proxyNames, serviceNames } from '../../../certificates/names.ts';
 import type { Action } from '../actions.ts';
-import { isApplied } from '../admitted.ts';
+import { storedStatus } from '../facts/stored-status.ts';
+import { isApplied } from '../objects/admitted.ts';
 import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
 import { objectOf } from '../resources/metadata.ts';
 import type { DesiredObject } from '../resources/model.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
-import { storedStatus } from '../status/part.ts';
-import type { TlsState } from '../tls-state.ts';
 import { storedSettings, type TlsSettings } from './settings.ts';
 import { CERTIFICATES } from './source.ts';
+import type { TlsState } from './state.ts';
 
 /** A change of a pod makes the kubelet refresh its volumes at once instead of within a minute. */
 export const REFRESH_ANNOTATION = 'radondb.com/tls-revision';

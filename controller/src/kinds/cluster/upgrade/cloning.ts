@@ -5,9 +5,9 @@
  */
 import { seriesDiffer } from '@radondb/api';
 import type { UpgradeStatus } from '@radondb/api/v1';
-import { readConfig } from '../kept.ts';
-import { openPrimary } from '../open-primary.ts';
-import { hasStartedWith } from '../revisions.ts';
+import { openPrimary } from '../facts/open-primary.ts';
+import { hasStartedWith } from '../facts/revisions.ts';
+import { readConfig } from '../persisted-state.ts';
 import type { UpgradeContext } from './context.ts';
 import { seriesOfMember } from './facts.ts';
 

@@ -9,11 +9,11 @@ import {
   statefulSetName,
 } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
-import type { Kept } from '../kept.ts';
+import { openPrimary } from '../facts/open-primary.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import { nonTerminatingNames, type Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
+import type { PersistedState } from '../persisted-state.ts';
 import { type Annotations, MYSQL_CONTAINER, matchesTemplate } from '../resources/pod-template.ts';
-import { storedStatus } from '../status/part.ts';
 import { isUnstarted } from './retained.ts';
 
 type Objects = Pick<Observation, 'objects' | 'cluster'>;
@@ -27,7 +27,10 @@ export function seriesOfMember(report: MemberReport | null | undefined): string 
 }
 
 /** `status.mysqlVersion`. It never falls, and is undefined until a primary has opened. */
-export function reachedSeries(observation: Observation, kept: Kept | null): string | undefined {
+export function reachedSeries(
+  observation: Observation,
+  persisted: PersistedState | null,
+): string | undefined {
   const { mysqlVersion, epoch } = storedStatus(observation);
   // The status may name the series of retained volumes that have been deleted since.
   if (
@@ -37,9 +40,11 @@ export function reachedSeries(observation: Observation, kept: Kept | null): stri
     return undefined;
   const logged = [...observation.reports.values()].map((report) => report?.log.series);
   const seen = newestSeries([mysqlVersion, ...logged, seriesOfMember(openPrimary(observation))]);
-  const hasRun = epoch !== undefined && kept?.bootstrap === false && kept.isRestoring !== true;
+  const hasRun =
+    epoch !== undefined && persisted?.bootstrap === false && persisted.isRestoring !== true;
   return (
-    seen ?? (hasRun && observation.reports.size === 0 ? (kept.version ?? undefined) : undefined)
+    seen ??
+    (hasRun && observation.reports.size === 0 ? (persisted.version ?? undefined) : undefined)
   );
 }
 

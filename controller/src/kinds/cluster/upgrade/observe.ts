@@ -4,9 +4,9 @@ import type { MemberClient, MemberTarget } from '@radondb/agent-client';
 import type { UpgradeCheck } from '@radondb/api/agent-protocol';
 import type { KubeObject, ObjectName, Resource } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
+import { openPrimary } from '../facts/open-primary.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
-import { storedStatus } from '../status/part.ts';
 import { seriesOfMember } from './facts.ts';
 import type { UpgradeObservation } from './types.ts';
 

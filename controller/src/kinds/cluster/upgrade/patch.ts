@@ -2,11 +2,11 @@
 import { type CompleteMysqlCluster, isSameImage, possibleMembers, seriesOf } from '@radondb/api';
 import type { MaintenanceStatus } from '@radondb/api/v1';
 import { EVENT_REASONS } from '../actions.ts';
+import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { maintenanceGate } from '../maintenance/gate.ts';
 import type { Observation } from '../observation.ts';
-import { storedReason, storedStatus } from '../status/part.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import { isMadeWith, podImage, templateImage, whyNoContainer } from './facts.ts';
 
 /** The repository, a version with at least three parts, and a variant such as `-oraclelinux9`. */

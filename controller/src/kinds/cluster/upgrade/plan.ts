@@ -6,12 +6,12 @@ import {
 } from '@radondb/api';
 import { GONE_IN_9, NEW_IN_9, readVariableName } from '@radondb/api/my-cnf';
 import { MYSQL_VERSIONS, type UpgradeStatus } from '@radondb/api/v1';
-import { type Kept, namesOf, settingsInUse } from '../kept.ts';
+import { openPrimary } from '../facts/open-primary.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import { maintenanceGate } from '../maintenance/gate.ts';
 import type { Observation } from '../observation.ts';
-import { openPrimary } from '../open-primary.ts';
-import { viewOf } from '../plan-rollout.ts';
-import { storedStatus } from '../status/part.ts';
+import { namesOf, type PersistedState, settingsInUse } from '../persisted-state.ts';
+import { viewOf } from '../rollout/plan.ts';
 import { planCloning } from './cloning.ts';
 import type { UpgradeContext } from './context.ts';
 import { podImage, reachedSeries, seriesOfMember, templateImage } from './facts.ts';
@@ -40,19 +40,19 @@ export interface UpgradePlan extends Pick<Step, 'restartable' | 'outdated'> {
 export function planUpgrade(
   observation: Observation,
   asked: CompleteMysqlCluster | null,
-  kept: Kept | null,
+  persisted: PersistedState | null,
 ): UpgradePlan {
   const retained = asked && otherRetainedSeries(observation, asked.spec.mysql.version);
   // The spec is refused. The API server lets the user lower it only to the series in the status.
   if (retained) return { cluster: asked, floor: null, mysqlVersion: retained, status: undefined };
-  const mysqlVersion = reachedSeries(observation, kept);
+  const mysqlVersion = reachedSeries(observation, persisted);
   const stored = storedStatus(observation).upgrade;
-  const applied = kept?.version ?? null;
+  const applied = persisted?.version ?? null;
   const floor = isNewerSeries(applied ?? undefined, mysqlVersion)
     ? (mysqlVersion ?? null)
     : applied;
   const idle = { cluster: asked, floor, mysqlVersion, status: stored };
-  if (asked === null || kept === null) return idle;
+  if (asked === null || persisted === null) return idle;
   const before = stored ?? begin(observation, asked.spec.mysql, { applied, mysqlVersion });
   if (before === undefined) return idle;
   const { spec } = asked;
@@ -61,8 +61,8 @@ export function planUpgrade(
     observation,
     spec,
     status: withImages(before, observation, spec.mysql),
-    view: viewOf(observation, kept),
-    members: namesOf(kept).members,
+    view: viewOf(observation, persisted),
+    members: namesOf(persisted).members,
     isIrreversible: mysqlVersion === before.to,
     isWindowOpen: maintenanceGate(observation, spec).isOpen,
   };
@@ -73,7 +73,7 @@ export function planUpgrade(
   const { cloning } = status;
   const mysql = mysqlFor(cloning?.version ?? step.template, { ...seen, status });
   const { template: _template, restartable, outdated, ...progress } = step;
-  const oldVoters = namesOf(kept).voters.filter((name) =>
+  const oldVoters = namesOf(persisted).voters.filter((name) =>
     status.members.every((it) => it.name !== name),
   );
   const isHeld =

@@ -6,8 +6,8 @@ import { membersLacking } from '@radondb/api/agent-protocol';
 import { timeInName } from '@radondb/api/v1';
 import { objectKey } from '@radondb/kube/clusters';
 import { isUsable, type StoredBackup, taskOf } from '../../stored-backups.ts';
-import { installerImageOf } from '../agent-image.ts';
-import { openPrimary } from '../open-primary.ts';
+import { openPrimary } from '../facts/open-primary.ts';
+import { installerImageOf } from '../rollout/agent-image.ts';
 import { checkOf, describeFindings, lastCheckOf, type UpgradeContext } from './context.ts';
 import type { Step } from './types.ts';
 

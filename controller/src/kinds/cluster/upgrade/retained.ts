@@ -9,9 +9,9 @@ import {
 } from '@radondb/api';
 import { MYSQL_VERSIONS } from '@radondb/api/v1';
 import { objectKey } from '@radondb/kube/clusters';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 import { SERIES_LABEL } from '../resources/metadata.ts';
-import { storedStatus } from '../status/part.ts';
 
 /**
  * Whether this MysqlCluster has started nothing yet. Objects of its predecessor may still exist.

@@ -4,10 +4,10 @@
  */
 import { isReaderName } from '@radondb/api';
 import type { UpgradeStatus } from '@radondb/api/v1';
-import { namesOf } from '../kept.ts';
-import { planRollout, viewOf } from '../plan-rollout.ts';
-import type { PodFacts } from '../pod-facts.ts';
-import type { RolloutStep } from '../rollout.ts';
+import type { PodFacts } from '../facts/pods.ts';
+import { namesOf } from '../persisted-state.ts';
+import type { RolloutStep } from '../rollout/next-step.ts';
+import { planRollout, viewOf } from '../rollout/plan.ts';
 import { podImage } from './facts.ts';
 import type { UpgradePlan } from './plan.ts';
 
@@ -62,14 +62,14 @@ function upgradeLimit({ to, phase }: UpgradeStatus, { restartable }: UpgradePlan
  * ready member restarts until a member is ready with that image.
  */
 function newImageLimit(options: RolloutOptions): Limit | null {
-  const view = viewOf(options.observation, options.kept);
+  const view = viewOf(options.observation, options.persisted);
   const readers = view.log?.readers?.map(({ name }) => name) ?? [];
   if (readers.length === 0 || !view.open) return null;
 
   const isImageProven = view.ready.some((name) => imageStateOf(options, name) === 'current');
   if (isImageProven) return null;
 
-  const { members } = namesOf(options.kept);
+  const { members } = namesOf(options.persisted);
   const joined = [...readers, ...(view.log?.voters ?? [])].filter((it) => members.includes(it));
   const canary = joined.find((name) => imageStateOf(options, name) !== 'outdated');
   if (canary === undefined) return null;

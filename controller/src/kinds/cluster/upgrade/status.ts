@@ -2,9 +2,9 @@
 import type { ConditionDraft } from '@radondb/api/status';
 import type { UpgradeStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { storedStatus } from '../status/part.ts';
 import { effectsOf, type UpgradePlan } from './plan.ts';
 
 /** Kubernetes rejects an event with a longer note. */

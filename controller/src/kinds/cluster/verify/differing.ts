@@ -1,8 +1,8 @@
 /** Keeps planned work away from members whose rows are known to differ. Pure. */
 import type { MysqlClusterStatus } from '@radondb/api';
 import { matchesPrimary } from '@radondb/api/agent-protocol';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import { storedStatus } from '../status/part.ts';
 
 export function differingMembers(status: Pick<MysqlClusterStatus, 'verify'> = {}): string[] {
   return [...new Set(status.verify?.differences.map(({ member }) => member))];

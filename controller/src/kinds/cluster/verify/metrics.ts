@@ -3,7 +3,7 @@ import type { VerifyStatus } from '@radondb/api/v1';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../../sources.ts';
-import { storedStatus } from '../status/part.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 
 const METRICS = [
   {

@@ -4,9 +4,9 @@ import { isSiteLabel } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { storedStatus } from '../status/part.ts';
 import {
   describeDifferences,
   describeGaps,

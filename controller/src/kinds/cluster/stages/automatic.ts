@@ -1,0 +1,51 @@
+/** Plans maintenance, the placement of the primary, and reader autoscaling. Pure. */
+import type { CompleteMysqlCluster } from '@radondb/api';
+import type { ClusterView } from '@radondb/api/status';
+import { planAutoscale } from '../autoscale/plan.ts';
+import { storedStatus } from '../facts/stored-status.ts';
+import { combine, type FeaturePlan } from '../feature.ts';
+import type { MaintenanceGate } from '../maintenance/gate.ts';
+import type { GatedRestarts } from '../maintenance/restarts.ts';
+import { maintenanceStatus, pendingOf } from '../maintenance/status.ts';
+import type { Observation } from '../observation.ts';
+import { planPlacement } from '../roles/plan.ts';
+import type { Roles } from '../roles/select.ts';
+import type { RolloutStep } from '../rollout/next-step.ts';
+
+export interface AutomaticPlan extends FeaturePlan {
+  /** The unfinished changes that need the maintenance window. Absent: unknown. */
+  readonly pending?: readonly string[];
+}
+
+export function planAutomatic(input: {
+  readonly observation: Observation;
+  readonly cluster: CompleteMysqlCluster;
+  readonly view: ClusterView;
+  readonly gate: MaintenanceGate;
+  readonly roles: Roles | undefined;
+  readonly restarts: GatedRestarts;
+  readonly rollout: RolloutStep;
+  /** Members that are about to be restarted or replaced. The primary is not moved to them. */
+  readonly leaving: readonly string[];
+  /** Other unfinished changes that need the window, such as `upgrade to 9.7`. */
+  readonly pending: readonly string[];
+}): AutomaticPlan {
+  const { observation, gate, roles, restarts, rollout } = input;
+  const placement = roles === undefined ? { pending: [] } : planPlacement({ ...input, roles });
+  const isRestarting = rollout.kind === 'wait' ? rollout.isHeld !== true : rollout.kind !== 'done';
+  const work = { gate, restarts, others: [...input.pending, ...placement.pending] };
+  const autoscale = planAutoscale({ ...input, pods: restarts.pods, isRestarting });
+  const plan = combine([maintenanceStatus(observation, work), placement, autoscale]);
+  return { ...plan, pending: pendingOf(work) };
+}
+
+/** While the cluster is paused or invalid, the decisions stay as they are. */
+export function keepAutomatic(observation: Observation): AutomaticPlan {
+  const { maintenance, placement, autoscale } = storedStatus(observation);
+  const fields = {
+    ...(maintenance && { maintenance }),
+    ...(placement && { placement }),
+    ...(autoscale && { autoscale }),
+  };
+  return { fields };
+}
