@@ -4,11 +4,12 @@ import { firstMembers, modelOf, readersOf } from '../../src/kinds/cluster/resour
 
 const CLUSTER_ID = '5d0a4c5e-0d8f-4c7e-9a57-0f6f6b9f2c11';
 
-/** The model of a cluster `demo` in the namespace `shop`, with the first defaults. */
+/** The model of a cluster `demo` in the namespace `shop`. */
 export function aModel(
   spec: MysqlCluster['spec'] = {},
   changes: Partial<ClusterModel> = {},
   named: Partial<MysqlCluster['metadata']> = {},
+  defaultsVersion = 1,
 ): ClusterModel {
   const metadata = { name: 'demo', namespace: 'shop', uid: CLUSTER_ID, ...named };
   const cluster = applyDefaults({
@@ -24,7 +25,7 @@ export function aModel(
     replicas === 0 ? null : readersOf({ name: 'demo', namespace: 'shop', clusterId }, replicas);
   const model = modelOf({
     cluster,
-    persisted: { clusterId, members, readers, bootstrap: true, defaultsVersion: 1 },
+    persisted: { clusterId, members, readers, bootstrap: true, defaultsVersion },
     secrets: { tls: 'digest-of-certificates', credentials: 'digest-of-passwords' },
     operator: {
       agentImage: 'radondb/mysql-agent:1.0.0',
