@@ -79,7 +79,7 @@ export function unmanagedConditions(
   const before = cluster.status?.conditions ?? [];
   const claimsHealth = ({ type, status, reason }: Condition): boolean =>
     HEALTH.includes(type) && (status === 'True' || reason === NAMESPACE_NOT_MANAGED);
-  const types = ['Ready', ...before.filter(claimsHealth).map(({ type }) => type)];
+  const types = ['Ready', ...before.filter(claimsHealth).map(({ type }) => type)] as const;
   const unknown = { status: 'Unknown', reason: NAMESPACE_NOT_MANAGED, message } as const;
   return [
     ...types.map((type) => stamped({ type, ...unknown }, before, generation, nowMs)),

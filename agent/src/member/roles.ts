@@ -1,7 +1,6 @@
 /** Read-only questions about the current role of this member. */
 
 import { loginRefusalOf } from '@radondb/api/agent-protocol';
-import { DISK_CONDITION } from '@radondb/api/status';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import type { Needs } from './context.ts';
@@ -59,5 +58,5 @@ export function isLeading(
 
 /** Whether this member's volume hangs, fails or is read-only. */
 export function hasDiskFault({ findings }: Needs<'findings'>): boolean {
-  return findings.has(DISK_CONDITION);
+  return findings.has('DiskHealthy');
 }

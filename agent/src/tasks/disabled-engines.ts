@@ -1,7 +1,7 @@
 /** Reports tables whose engine is disabled. None can be created while mysqld runs. */
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { describeDisabledEngines, TABLES_NOT_INNODB } from '@radondb/api/status';
+import { describeDisabledEngines } from '@radondb/api/status';
 import { TABLES_OF_DISABLED_ENGINES } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
 import { pacer } from './primary-keys.ts';
@@ -20,7 +20,7 @@ export const disabledEngines: BackgroundTask = {
       const rows = await sql.use(use, (session) => session.rows(TABLES_OF_DISABLED_ENGINES));
       if (rows.length === 0) break;
       const message = describeDisabledEngines(nameList(rows.map((row) => String(row['name']))));
-      setFindings([{ type: TABLES_NOT_INNODB, status: 'True', reason: 'EngineDisabled', message }]);
+      setFindings([{ type: 'TablesNotInnodb', status: 'True', reason: 'EngineDisabled', message }]);
       await delay(pauseAfter(clock.monotonicMs() - beganAtMs), undefined, { signal });
     }
     setFindings([]);

@@ -5,7 +5,6 @@ import {
   parseSeparationRequest,
   SEPARATION_REASONS as R,
   SEPARATE_ANNOTATION,
-  SEPARATED,
   SEPARATION_CHOICES,
   type SeparationRequest,
 } from '@radondb/api';
@@ -79,7 +78,7 @@ async function separate(
       return outcomeOf(before, cluster);
     },
     progress(cluster) {
-      const condition = conditionOf(cluster, SEPARATED);
+      const condition = conditionOf(cluster, 'Separated');
       return condition?.reason === R.separating ? condition.message : '';
     },
   }).catch(async (error: unknown) => {
@@ -104,7 +103,7 @@ export function whyRefused(
   const startsOver = choice === 'new-timeline' && member === undefined;
   if (startsOver ? own !== clusterId : !isSameLineage(own, clusterId))
     return `Its ID is not ${clusterId}. Check the context and the namespace, or whether the command has already run.`;
-  const reason = conditionOf(cluster, SEPARATED)?.reason;
+  const reason = conditionOf(cluster, 'Separated')?.reason;
   const isUnderWay = [R.separating, R.choiceRequired, R.volumesUnusable].some(
     (it) => it === reason,
   );
@@ -123,10 +122,10 @@ function withEarlierMember(cluster: MysqlCluster, request: SeparationRequest): S
 }
 
 function outcomeOf(before: MysqlCluster, now: MysqlCluster): string | null {
-  const { reason, message = '' } = conditionOf(now, SEPARATED) ?? {};
+  const { reason, message = '' } = conditionOf(now, 'Separated') ?? {};
   const { clusterId } = now.status ?? {};
   const isUnchanged =
-    clusterId === before.status?.clusterId && reason === conditionOf(before, SEPARATED)?.reason;
+    clusterId === before.status?.clusterId && reason === conditionOf(before, 'Separated')?.reason;
   if (isUnchanged || reason === R.separating) return null;
   if ([R.choiceRequired, R.volumesUnusable, R.requestIgnored].some((it) => it === reason))
     throw new NotDoneError(`${now.metadata.name}: ${message}`);

@@ -1,10 +1,6 @@
 /** Looks for tables of disabled engines with SQL, because agents up to 0.5.0 do not report them. */
 import { isTrue, localName, type MysqlCluster } from '@radondb/api';
-import {
-  describeDisabledEngines,
-  TABLE_ENGINE_ADVICE,
-  TABLES_NOT_INNODB,
-} from '@radondb/api/status';
+import { describeDisabledEngines, TABLE_ENGINE_ADVICE } from '@radondb/api/status';
 import { TABLES_OF_DISABLED_ENGINES } from '@radondb/mysql/sql';
 import { messageOf, nameList } from '@radondb/runtime';
 import type { Context } from '../context.ts';
@@ -20,7 +16,7 @@ export async function checkEngines(
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const cluster of clusters) {
-    if (!isTrue(cluster, 'Available') || isTrue(cluster, TABLES_NOT_INNODB)) continue;
+    if (!isTrue(cluster, 'Available') || isTrue(cluster, 'TablesNotInnodb')) continue;
     const { namespace = 'default', name } = cluster.metadata;
     const check = `cluster ${namespace}/${name}`;
     const target = {
@@ -31,7 +27,7 @@ export async function checkEngines(
       const connection = await connectToPrimary(login);
       try {
         const tables = (await connection.rows(TABLES_OF_DISABLED_ENGINES)).flat();
-        const message = `${TABLES_NOT_INNODB}: ${describeDisabledEngines(nameList(tables))}`;
+        const message = `TablesNotInnodb: ${describeDisabledEngines(nameList(tables))}`;
         if (tables.length > 0) findings.push(warning(check, message, TABLE_ENGINE_ADVICE));
       } finally {
         await connection.end();

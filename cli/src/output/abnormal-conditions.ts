@@ -1,7 +1,7 @@
 import type { Condition, MysqlCluster } from '@radondb/api';
-import { needsAttention } from '@radondb/api/status';
+import { CLUSTER_CONDITIONS, needsAttention } from '@radondb/api/status';
 
-const ORDER = ['Stalled', 'Available', 'Ready', 'TablesEmptied', 'Paused', 'PendingRestart'];
+const ORDER = Object.keys(CLUSTER_CONDITIONS);
 
 /** The conditions that `status` and `doctor` show, most telling first. */
 export function abnormalConditions({ status }: MysqlCluster): readonly Condition[] {

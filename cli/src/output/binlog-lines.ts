@@ -1,13 +1,12 @@
 import type { MysqlCluster } from '@radondb/api';
 import { printable } from '@radondb/api/logs';
-import { BINLOG_ENDPOINT_READY } from '@radondb/api/status';
 import type { Terminal } from '../terminal.ts';
 
 type Consumer = NonNullable<NonNullable<MysqlCluster['status']>['binlogConsumers']>[number];
 
 /** The binlog endpoint and its consumers. Nothing for a cluster without the endpoint. */
 export function binlogLines({ status }: MysqlCluster, terminal: Terminal): readonly string[] {
-  const condition = status?.conditions?.find(({ type }) => type === BINLOG_ENDPOINT_READY);
+  const condition = status?.conditions?.find(({ type }) => type === 'BinlogEndpointReady');
   if (condition === undefined) return [];
   const consumers = status?.binlogConsumers ?? [];
   const notes = [

@@ -1,6 +1,5 @@
 import type { MysqlCluster } from '@radondb/api';
 import { WARM_PERCENT } from '@radondb/api/agent-protocol';
-import { REPLICAS_KEEPING_UP } from '@radondb/api/status';
 import type { Terminal } from '../terminal.ts';
 
 /** The line of `status` that says how long a failover would take now, and which replicas are cold. */
@@ -9,7 +8,7 @@ export function failoverEstimateOf(
   terminal: Terminal,
 ): readonly string[] {
   const estimate = status?.estimatedFailover;
-  const isThrottled = status?.conditions?.some(({ type }) => type === REPLICAS_KEEPING_UP);
+  const isThrottled = status?.conditions?.some(({ type }) => type === 'ReplicasKeepingUp');
   const parts = [
     ...(estimate === undefined ? [] : [`estimated failover time: ${rangeText(estimate)}`]),
     ...(isThrottled === true ? ['flow control is throttling writes'] : []),

@@ -1,6 +1,5 @@
 /** Warns of what one site has and the other would lack as the active site. */
 import { recordOf } from '@radondb/api';
-import { SITE_CONDITIONS } from '@radondb/api/status';
 import { isForbidden, type KubeObject, keyOf, type Resource, unless } from '@radondb/kube';
 import { BACKUP_SCHEDULES, MYSQL_USERS } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
@@ -9,25 +8,24 @@ import type { Terminal } from '../terminal.ts';
 import type { Site } from './peer.ts';
 
 const MOST_NAMED = 10;
+const MISMATCHES = ['SiteCertificatesMatch', 'SiteSettingsMatch'] as const;
 
 /** @param to the standby, or the target of a switch */
 export async function warnOfGaps(from: Site, to: Site, terminal: Terminal): Promise<void> {
-  const { certificatesMatch, settingsMatch } = SITE_CONDITIONS;
   // A failed check must not stop a switch, which may be what fences the former active site.
   const failed = (what: string) => (error: unknown) =>
     `Cannot compare the ${what} of the sites: ${messageOf(error)}`;
   const gaps = [
     await backupGap(from, to).catch(failed('BackupSchedules')),
     await accountGap(from, to).catch(failed('MysqlUsers')),
-    ...[certificatesMatch, settingsMatch].map((it) => conditionOf(to.cluster, it)?.message),
+    ...MISMATCHES.map((it) => conditionOf(to.cluster, it)?.message),
   ];
   for (const gap of gaps) if (gap !== undefined) warn(gap, terminal);
 }
 
 /** For a promotion, where only the site's own conditions can be read. */
 export function warnOfKnownGaps({ cluster }: Site, terminal: Terminal): void {
-  const { archiveReadable, backupsMatch, certificatesMatch, settingsMatch } = SITE_CONDITIONS;
-  for (const type of [archiveReadable, backupsMatch, certificatesMatch, settingsMatch]) {
+  for (const type of ['SiteArchiveReadable', 'SiteBackupsMatch', ...MISMATCHES] as const) {
     const gap = conditionOf(cluster, type);
     if (gap !== undefined) warn(gap.message, terminal);
   }

@@ -1,13 +1,12 @@
 import type { Condition } from '@radondb/api';
-import type { ConditionDraft } from '@radondb/api/status';
 
 /** Keeps the transition time of `before` while the status stays the same. */
-export function stamped(
-  draft: ConditionDraft,
+export function stamped<Type extends string>(
+  draft: Pick<Condition, 'status' | 'reason' | 'message'> & { readonly type: Type },
   before: readonly Condition[] | undefined,
   generation: number | undefined,
   nowMs: number,
-): Condition {
+): Condition & { type: Type } {
   const known = before?.find(({ type, status }) => type === draft.type && status === draft.status);
   return {
     ...draft,

@@ -1,23 +1,4 @@
-/**
- * The types in `MysqlCluster.status.conditions`. Ready, Reconciling and Stalled follow the kstatus
- * conventions. In a healthy cluster, Reconciling and Stalled are False, and the others are True.
- *
- * @see https://github.com/kubernetes-sigs/cli-utils/blob/master/pkg/kstatus/README.md
- */
-export const CONDITION_TYPES = Object.freeze({
-  /** The cluster serves clients, and every declared member is healthy. */
-  ready: 'Ready',
-  /** The cluster is making progress toward its spec. */
-  reconciling: 'Reconciling',
-  /** Manual action is required. */
-  stalled: 'Stalled',
-  /** The primary serves clients: writes too, unless spec.readOnly is true. */
-  available: 'Available',
-  /** Can lose any one more voter and still accept writes. */
-  redundant: 'Redundant',
-  /** Every replica follows the primary, and none has errant transactions. */
-  replicationHealthy: 'ReplicationHealthy',
-});
+import type { ConditionType } from './condition-types.ts';
 
 /** The reasons are a stable API. Each comment begins with the conditions that use the reason. */
 export const CONDITION_REASONS = Object.freeze({
@@ -95,7 +76,7 @@ export function isTrue(
       readonly conditions?: readonly { readonly type: string; readonly status: string }[];
     };
   },
-  type: string,
+  type: ConditionType,
 ): boolean {
   return (
     cluster.status?.conditions?.some((it) => it.type === type && it.status === 'True') ?? false

@@ -72,8 +72,6 @@ export function separateCommand(
   return `kubectl radondb separate ${name} -n ${namespace} --id ${clusterId} --${choice}`;
 }
 
-/** The condition is present only during a separation, or while a part of the spec is suspended. */
-export const SEPARATED = 'Separated';
 export const SEPARATION_REASONS = Object.freeze({
   separating: 'Separating',
   choiceRequired: 'CopyChoiceRequired',

@@ -38,7 +38,7 @@ export * from './backup-config.ts';
 export * from './binlog-retention.ts';
 export * from './client-cnf.ts';
 export * from './cluster-config.ts';
-export { CONDITION_REASONS, CONDITION_TYPES, isTrue } from './conditions.ts';
+export { CONDITION_REASONS, isTrue } from './conditions.ts';
 export * from './copies.ts';
 export {
   applyDefaults,
@@ -99,6 +99,7 @@ export { computeStatus } from './status.ts';
 export * from './tls.ts';
 export {
   API_VERSION,
+  type ClusterCondition,
   type Condition,
   type ConfigValue,
   type FailoverStatus,

@@ -26,7 +26,7 @@ import {
 import { tableEngineConditions } from './status/table-engines.ts';
 import { type ClusterView, type ConditionDraft, viewCluster } from './status/view.ts';
 import type {
-  Condition,
+  ClusterCondition,
   MemberStatus,
   MysqlCluster,
   MysqlClusterStatus,
@@ -103,7 +103,7 @@ function conditions(
   { cluster, now, previous, problems }: StatusInput,
   ofSites: readonly ConditionDraft[],
   ofBinlog: readonly ConditionDraft[],
-): Condition[] {
+): ClusterCondition[] {
   const findings = [...conditionsOfFindings(view), ...tableEngineConditions(view, cluster)];
   const others = [...ofSites, ...findings];
   const isReady = readyAsSite(ready(view), { view, cluster, others });

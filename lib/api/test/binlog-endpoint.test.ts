@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { CAPABILITIES } from '../src/agent-protocol.ts';
-import { needsAttention } from '../src/status/polarity.ts';
+import { needsAttention } from '../src/condition-types.ts';
 import { computeStatus } from '../src/status.ts';
 import { validateMysqlCluster, validateMysqlClusterUpdate } from '../src/validate/mysql-cluster.ts';
 import { validateMysqlUser } from '../src/validate/mysql-user.ts';

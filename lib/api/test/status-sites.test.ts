@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { needsAttention } from '../src/status/polarity.ts';
+import { needsAttention } from '../src/condition-types.ts';
 import { computeStatus } from '../src/status.ts';
 import { validateMysqlCluster, validateMysqlClusterUpdate } from '../src/validate/mysql-cluster.ts';
 import { aCluster, aMemberReport, aMysqlReport, UUID } from './builders.ts';

@@ -2,7 +2,6 @@
  * Checks that the member's volume completes a synced write. An idle replica writes nothing else, so
  * a broken volume would otherwise be found only by the election that needs it.
  */
-import { DISK_CONDITION, SLOW_DISK_CONDITION } from '@radondb/api/status';
 import { tick } from '@radondb/runtime';
 import type { SyncLatency } from '../../core/slow-disk.ts';
 import { SLOW_SYNC_MS } from '../../core/stalled-primary.ts';
@@ -78,8 +77,8 @@ export class DiskProbe {
       observed.recordSyncing(null);
     }
     this.#successes += 1;
-    if (this.#successes < SUCCESSES_TO_CLEAR || !findings.has(DISK_CONDITION)) return;
-    findings.clear(DISK_CONDITION);
+    if (this.#successes < SUCCESSES_TO_CLEAR || !findings.has('DiskHealthy')) return;
+    findings.clear('DiskHealthy');
     log.info({}, 'the volume completes writes again');
   }
 
@@ -87,12 +86,12 @@ export class DiskProbe {
     const { findings } = this.#context;
     if (medianMs >= SLOW_SYNC_MS && samples.length > 2) {
       const message = `its volume takes ${Math.round(medianMs)} ms for each sync, so it is overloaded or degraded`;
-      findings.report({ type: SLOW_DISK_CONDITION, status: 'True', reason: 'SlowSyncs', message });
-    } else findings.clear(SLOW_DISK_CONDITION);
+      findings.report({ type: 'DiskSlow', status: 'True', reason: 'SlowSyncs', message });
+    } else findings.clear('DiskSlow');
   }
 
   #report(fault: DiskFault): void {
     this.#successes = 0;
-    this.#context.findings.report({ type: DISK_CONDITION, status: 'False', ...fault });
+    this.#context.findings.report({ type: 'DiskHealthy', status: 'False', ...fault });
   }
 }

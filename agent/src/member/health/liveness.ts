@@ -6,7 +6,6 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DISK_CONDITION } from '@radondb/api/status';
 import { aborted, tick, whileProgressing } from '@radondb/runtime';
 import { DISK_HUNG } from '../../disk/disk-fault.ts';
 import type { EventLoopMonitor } from '../../metrics/event-loop.ts';
@@ -202,7 +201,7 @@ export class LivenessProbe {
     let isPending = true;
     const isProgressing = async (): Promise<boolean> => {
       // A volume can keep serving reads although it completes no write.
-      if (findings.get(DISK_CONDITION)?.reason === DISK_HUNG.reason) return false;
+      if (findings.get('DiskHealthy')?.reason === DISK_HUNG.reason) return false;
       if (!(await server.isDiskBusy())) {
         // Statements that wait for a stalled disk fill InnoDB's queue too.
         const mayQueue = what === 'ping' && observed.syncingSinceMs === null;

@@ -18,7 +18,7 @@ import { sourceOf, upstreamSource } from '../replication/source.ts';
 import { whyCannotClone } from '../series.ts';
 import { Copy, type CopyPlan } from './copy.ts';
 import { awaitSwap } from './copy-checks.ts';
-import { freeDiskSpace, isOutOfSpace, recordDataLoss, SPACE_FINDING } from './free-disk-space.ts';
+import { freeDiskSpace, isOutOfSpace, recordDataLoss } from './free-disk-space.ts';
 import { requirePreparedPrimary } from './preconditions.ts';
 import { seedSources } from './site-seed.ts';
 
@@ -193,7 +193,7 @@ async function swap(
   repair.reset();
   supervisor.forgetStartFailure();
   context.findings.clear('Redundant');
-  context.findings.clear(SPACE_FINDING);
+  context.findings.clear('RoomForClone');
   log.info({ donor }, 'clone completed');
 }
 

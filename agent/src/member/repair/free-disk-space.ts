@@ -6,8 +6,6 @@ import { unsoundKindOf } from '../../disk/unsound.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { confirmNewestEpoch, requireSubstitutes } from './preconditions.ts';
 
-export const SPACE_FINDING = 'RoomForClone';
-
 /** Records that this disk no longer has the transactions that it acknowledged (I8). */
 export async function recordDataLoss(
   context: Needs<'cluster' | 'file'>,
@@ -29,7 +27,7 @@ export function isOutOfSpace(error: unknown): boolean {
 
 /** Whether the last clone ran out of disk space. */
 export function lacksSpace({ findings }: Needs<'findings'>): boolean {
-  return findings.has(SPACE_FINDING);
+  return findings.has('RoomForClone');
 }
 
 /**
@@ -58,7 +56,7 @@ export async function freeDiskSpace(
     if (isUsable) repair.withdraw();
     const message = `there is not enough disk space for a clone in addition to the old data of ${config.member}, which is kept: ${messageOf(why)}. Increase the size of its volume`;
     context.findings.report({
-      type: SPACE_FINDING,
+      type: 'RoomForClone',
       status: 'False',
       reason: 'NoRoomForClone',
       message,
@@ -69,5 +67,5 @@ export async function freeDiskSpace(
   log.warn({}, 'not enough disk space for a clone; removing the old data first');
   await server.removeData();
   await supervisor.checkForData();
-  context.findings.clear(SPACE_FINDING);
+  context.findings.clear('RoomForClone');
 }

@@ -8,7 +8,7 @@ import {
   type Route,
 } from '@radondb/api';
 import { CAPABILITIES, type RebuildReport } from '@radondb/api/agent-protocol';
-import { DISK_CONDITION, withWholeOutages } from '@radondb/api/status';
+import { withWholeOutages } from '@radondb/api/status';
 import {
   type ClusterState,
   currentPrimaryship,
@@ -260,7 +260,7 @@ function failedDiskState(
   context: MigrationContext,
   member: Member,
 ): Partial<Pick<MemberReport, 'state' | 'why'>> {
-  const fault = context.findings.get(DISK_CONDITION);
+  const fault = context.findings.get('DiskHealthy');
   if (fault === undefined || servingEpoch(context) !== null || member.state === 'cloning')
     return {};
   return { state: 'failed', why: fault.message };

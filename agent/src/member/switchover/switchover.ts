@@ -22,7 +22,6 @@ import {
   matchesPrimary,
   rankOf,
 } from '@radondb/api/agent-protocol';
-import { SLOW_DISK_CONDITION } from '@radondb/api/status';
 import { everyOne } from '@radondb/runtime';
 import { currentPrimaryship, type RevokeEntry } from '../../core/cluster-log.ts';
 import type { MemberContext, Needs } from '../context.ts';
@@ -126,7 +125,7 @@ export async function planSwitchover(
   const byLag = (request.to === null ? withSameRows(context, eligible) : eligible).toSorted(
     (a, b) =>
       has(a, 'TablesEmptied') - has(b, 'TablesEmptied') ||
-      has(a, SLOW_DISK_CONDITION) - has(b, SLOW_DISK_CONDITION) ||
+      has(a, 'DiskSlow') - has(b, 'DiskSlow') ||
       rank(a) - rank(b) ||
       coldnessOf(a.warmth) - coldnessOf(b.warmth) ||
       lagOf(a) - lagOf(b),

@@ -2,7 +2,7 @@
  * A verdict is the result of a reconcile. It becomes the conditions Ready, Reconciling and Stalled.
  * Pure.
  */
-import { CONDITION_TYPES, type Condition } from '@radondb/api';
+import type { Condition } from '@radondb/api';
 import { ACCOUNT_REASONS, type AccountReason } from './reasons.ts';
 
 export interface Verdict<Reason extends string = AccountReason> {
@@ -27,7 +27,6 @@ export interface ConditionContext {
 }
 
 export function conditionsOf(verdict: Verdict<string>, context: ConditionContext): Condition[] {
-  const { ready, reconciling, stalled } = CONDITION_TYPES;
   const { state, reason, message } = verdict;
   const { before, generation, now } = context;
   const conditionOf = (type: string, is: boolean, why: string, text: string): Condition => {
@@ -42,21 +41,21 @@ export function conditionsOf(verdict: Verdict<string>, context: ConditionContext
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     };
   };
-  const wasReady = before.find(({ type }) => type === ready);
+  const wasReady = before.find(({ type }) => type === 'Ready');
   const isKept =
     verdict.keepsReady === true &&
     wasReady?.status === 'True' &&
     wasReady.observedGeneration === generation;
   return [
     isKept
-      ? conditionOf(ready, true, wasReady.reason, wasReady.message)
-      : conditionOf(ready, state === 'ready', reason, message),
+      ? conditionOf('Ready', true, wasReady.reason, wasReady.message)
+      : conditionOf('Ready', state === 'ready', reason, message),
     state === 'waiting'
-      ? conditionOf(reconciling, true, reason, message)
-      : conditionOf(reconciling, false, ACCOUNT_REASONS.upToDate, 'No change is in progress.'),
+      ? conditionOf('Reconciling', true, reason, message)
+      : conditionOf('Reconciling', false, ACCOUNT_REASONS.upToDate, 'No change is in progress.'),
     state === 'stalled'
-      ? conditionOf(stalled, true, reason, message)
-      : conditionOf(stalled, false, ACCOUNT_REASONS.progressing, 'No manual action is required.'),
+      ? conditionOf('Stalled', true, reason, message)
+      : conditionOf('Stalled', false, ACCOUNT_REASONS.progressing, 'No manual action is required.'),
     ...(context.warnings ?? []).map((it) => conditionOf(it.type, true, it.reason, it.message)),
   ];
 }

@@ -5,9 +5,9 @@ import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
 import { stamped } from '../stamped.ts';
 import type { StoredBackup } from '../stored-backups.ts';
 import { isSearching } from './moved.ts';
-import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
+import { BACKUP_REASONS as R } from './reasons.ts';
 
-export type ConditionDraft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
+type ConditionDraft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
 
 /** @param waiting what keeps the next Job from starting */
 export function withConditions(
@@ -65,7 +65,7 @@ function verdictOf({ metadata, spec }: StoredBackup, status: BackupStatus): Verd
 }
 
 function verifiedOf({ verification }: BackupStatus): ConditionDraft {
-  const type = BACKUP_CONDITIONS.verified;
+  const type = 'Verified';
   const { outcome, message = 'The backup has not been verified.' } = verification ?? {};
   if (outcome === 'Verified') return { type, status: 'True', reason: R.verified, message };
   if (outcome === 'Failed') return { type, status: 'False', reason: R.verificationFailed, message };

@@ -1,6 +1,5 @@
 /** B3: no Job changes a timeline until the archiver has found that it is the cluster's own. Pure. */
 import { FOREIGN_HISTORY } from '@radondb/api';
-import { ARCHIVING } from '@radondb/api/status';
 import type { BackupTask } from '@radondb/api/v1';
 import type { Verdict } from '../accounts/verdict.ts';
 import type { StoredBackup } from '../stored-backups.ts';
@@ -15,7 +14,7 @@ export function whyHistoryUnknown(
   task: BackupTask,
 ): Verdict<string> | null {
   const status = cluster?.object.status;
-  const archiving = conditionOf(status, ARCHIVING);
+  const archiving = conditionOf(status, 'Archiving');
   if (cluster === null || archiving === undefined || task === 'verify' || task === 'find')
     return null;
   if (task === 'delete' && inCurrentTimeline(cluster, [backup]).length === 0) return null;

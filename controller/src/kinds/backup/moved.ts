@@ -1,6 +1,6 @@
 /** A Backup follows its files into the cluster's current store, once a Job has found them there. Pure. */
 import type { JobResult } from '@radondb/api/backup';
-import { ARCHIVING, isListedInStore, locationOf } from '@radondb/api/status';
+import { isListedInStore, locationOf } from '@radondb/api/status';
 import { type BackupStatus, VERIFY_ANNOTATION } from '@radondb/api/v1';
 import { contentDigest } from '../../content-digest.ts';
 import { isSamePlace, isSnapshot, type StoredBackup } from '../stored-backups.ts';
@@ -26,7 +26,7 @@ export function searchOf({ backup, cluster }: Seen): string | null {
     return null;
   // The archiver's listing shows that the new store can be reached.
   const location = locationOf({ store, timeline: cluster.timeline ?? '' });
-  if (conditionOf(own, ARCHIVING) && own?.backupStore?.location !== location) return null;
+  if (conditionOf(own, 'Archiving') && own?.backupStore?.location !== location) return null;
   const request = metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
   return contentDigest({ store, request, isListed: isListedInStore(status, own?.backupStore) });
 }

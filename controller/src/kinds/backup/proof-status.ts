@@ -1,9 +1,10 @@
 /** The condition RecoveryProven and `status.recoveryProof` follow from the Backups. Pure. */
 import type { MysqlClusterStatus } from '@radondb/api';
-import { describeProof, isLostFromStore, RECOVERY_PROVEN } from '@radondb/api/status';
+import type { ConditionDraft } from '@radondb/api/status';
+import { describeProof, isLostFromStore } from '@radondb/api/status';
 import type { BackupProof, ClusterBackupSpec, RecoveryProof } from '@radondb/api/v1';
 import { isUsable, type StoredBackup } from '../stored-backups.ts';
-import { type ConditionDraft, sentence } from './conditions.ts';
+import { sentence } from './conditions.ts';
 import { maxAgeMs } from './protection.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 import { conditionOf } from './source-cluster.ts';
@@ -25,13 +26,13 @@ export function proofStatus(
 ): { readonly condition: ConditionDraft; readonly recoveryProof: RecoveryProof } {
   const { awaitedSince, until } = before?.recoveryProof ?? {};
   // A proof stays overdue when the last proven Backup expires.
-  const wasOverdue = conditionOf(before, RECOVERY_PROVEN)?.reason === R.proofOverdue;
+  const wasOverdue = conditionOf(before, 'RecoveryProven')?.reason === R.proofOverdue;
   const usable = current.filter((it) => isUsable(it) && !isLostFromStore(it.status, before));
   const recoveryProof = latestProof(usable, before?.recoverable) ?? {
     awaitedSince: awaitedSince ?? (wasOverdue ? until : undefined) ?? new Date(nowMs).toISOString(),
   };
   const verdict = verdictOf(settings, current, recoveryProof, nowMs);
-  return { condition: { type: RECOVERY_PROVEN, ...verdict }, recoveryProof };
+  return { condition: { type: 'RecoveryProven', ...verdict }, recoveryProof };
 }
 
 /** The next backup may take `maxAge`, and its proof has until the one after it. */

@@ -1,6 +1,7 @@
 /** The condition BackupRecent, automatic backups, and the cleanup of obsolete Backups. Pure. */
 import { isNewerSeries, type MysqlClusterStatus, parseDurationMs, seriesOf } from '@radondb/api';
 import { JOB_FAILURE_REASONS } from '@radondb/api/backup';
+import type { ConditionDraft } from '@radondb/api/status';
 import { isLostFromStore } from '@radondb/api/status';
 import {
   AUTOMATIC_LABEL,
@@ -16,8 +17,8 @@ import {
   type StoredBackup,
   taskOf,
 } from '../stored-backups.ts';
-import { type ConditionDraft, sentence } from './conditions.ts';
-import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
+import { sentence } from './conditions.ts';
+import { BACKUP_REASONS as R } from './reasons.ts';
 import { conditionOf, type SourceCluster, whyNotAvailable } from './source-cluster.ts';
 
 /** How long the first backup waits for Ready. It is also the base delay after failed backups. */
@@ -64,7 +65,7 @@ export function backupRecent(
   nowMs: number,
   schedule?: string,
 ): ConditionDraft {
-  const type = BACKUP_CONDITIONS.backupRecent;
+  const type = 'BackupRecent';
   const newest = newestUsable(current, cluster);
   const expected = current.findLast(isUsable);
   const loss =

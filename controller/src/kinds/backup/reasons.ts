@@ -1,15 +1,4 @@
-import { RECOVERY_PROVEN } from '@radondb/api/status';
 import { NOT_ADOPTED } from '@radondb/api/v1';
-
-/** Conditions, reasons and events of backups. A failed Backup has one of `JOB_FAILURE_REASONS`. */
-export const BACKUP_CONDITIONS = Object.freeze({
-  /** Of a Backup. */
-  verified: 'Verified',
-  /** Of a MysqlCluster. */
-  retentionApplied: 'RetentionApplied',
-  backupRecent: 'BackupRecent',
-  recoveryProven: RECOVERY_PROVEN,
-});
 
 export const BACKUP_REASONS = Object.freeze({
   clusterNotFound: 'ClusterNotFound',

@@ -1,8 +1,9 @@
 /** The condition RetentionApplied, which exists only while retention has a problem. Pure. */
 import type { MysqlClusterStatus } from '@radondb/api';
+import type { ConditionDraft } from '@radondb/api/status';
 import type { StoredBackup } from '../stored-backups.ts';
-import { type ConditionDraft, sentence } from './conditions.ts';
-import { BACKUP_CONDITIONS, BACKUP_EVENT_REASONS } from './reasons.ts';
+import { sentence } from './conditions.ts';
+import { BACKUP_EVENT_REASONS } from './reasons.ts';
 
 /** @param current see `currentBackups` */
 export function retentionProblems(
@@ -14,6 +15,6 @@ export function retentionProblems(
   const ofCopy = cluster?.backupCopy?.retentionProblem;
   const problem = last?.status?.retention?.problem ?? (ofCopy && `In the second store: ${ofCopy}`);
   if (problem === undefined) return [];
-  const [type, reason] = [BACKUP_CONDITIONS.retentionApplied, BACKUP_EVENT_REASONS.retentionFailed];
-  return [{ type, status: 'False', reason, message: sentence(problem) }];
+  const reason = BACKUP_EVENT_REASONS.retentionFailed;
+  return [{ type: 'RetentionApplied', status: 'False', reason, message: sentence(problem) }];
 }

@@ -1,7 +1,7 @@
 /** The condition BackupCopied. Pure. */
 import { formatBytes } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
-import { BACKUP_COPIED, type BackupCopyStatus } from '@radondb/api/v1';
+import type { BackupCopyStatus } from '@radondb/api/v1';
 import { sentence } from '../backup/conditions.ts';
 import { inCurrentTimeline } from '../backup/protection.ts';
 import { isSnapshot } from '../stored-backups.ts';
@@ -22,7 +22,7 @@ export function backupCopied(
 ): ConditionDraft {
   const hasSnapshots = inCurrentTimeline(seen.cluster, seen.backups).some(isSnapshot);
   const draft = (reason: string, summary: string): ConditionDraft => ({
-    type: BACKUP_COPIED,
+    type: 'BackupCopied',
     status: reason === COPY_REASONS.copied ? 'True' : 'False',
     reason,
     message: [

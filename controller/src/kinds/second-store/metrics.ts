@@ -1,6 +1,5 @@
 /** Metrics of each cluster that has the condition BackupCopied. */
 import type { MysqlClusterStatus } from '@radondb/api';
-import { BACKUP_COPIED } from '@radondb/api/v1';
 import { keyOf, keysFrom, nameOfKey } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
@@ -40,7 +39,7 @@ export function registerCopyMetrics(registry: Registry, caches: Pick<Sources, 'o
 }
 
 function valuesOf(status: MysqlClusterStatus): readonly number[] {
-  const condition = conditionOf(status, BACKUP_COPIED);
+  const condition = conditionOf(status, 'BackupCopied');
   const seconds = Date.parse(status.backupCopy?.copiedUntil ?? '') / 1_000 || 0;
   return condition === undefined ? [] : [Number(condition.status === 'True'), seconds];
 }

@@ -1,7 +1,6 @@
 /** The part of a cluster's reconcile that keeps `spec.backup.copy`. */
 import { type MysqlClusterStatus, SEPARATION_REASONS } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
-import { BACKUP_COPIED } from '@radondb/api/v1';
 import { checkBackupCopy } from '@radondb/api/validate';
 import {
   isAlreadyExists,
@@ -59,7 +58,7 @@ export async function prepareSecondStore(
   const settings = settingsOf(observation, readSourceCluster(deps.read, key));
   if ('reason' in settings)
     return {
-      status: withCondition({ type: BACKUP_COPIED, status: 'False', ...settings }),
+      status: withCondition({ type: 'BackupCopied', status: 'False', ...settings }),
       act: stop,
     };
   const seen: CopyObservation = {

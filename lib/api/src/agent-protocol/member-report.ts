@@ -1,4 +1,5 @@
 import { Type } from 'typebox';
+import type { ConditionType } from '../condition-types.ts';
 import { makeParser } from '../schema/checker.ts';
 import { archiveReportSchema } from './archive.ts';
 import { backlogSchema } from './backlog.ts';
@@ -56,8 +57,8 @@ export type MemberState = Infer<typeof memberStateSchema>;
 
 /** A problem that a member reports. It becomes a condition of the cluster. */
 const findingSchema = Type.Object({
-  /** The condition's type, as in `conditions.ts`. */
-  type: text,
+  /** Any text is accepted, because a later release can have more types. */
+  type: Type.Unsafe<ConditionType>(text),
   status: Type.Union([Type.Literal('True'), Type.Literal('False')]),
   /** CamelCase, stable. */
   reason: text,

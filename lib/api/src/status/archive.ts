@@ -5,8 +5,6 @@ import { describeForeignHistory, FOREIGN_HISTORY } from '../histories.ts';
 import type { MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { applierErrorOf, type ConditionDraft } from './view.ts';
 
-export const ARCHIVING = 'Archiving';
-const LATER_WRITES = 'LaterWritesStored';
 /** The status has a size limit, and each gap begins another period. */
 const MOST_WINDOWS = 20;
 
@@ -33,9 +31,9 @@ export function archiveStatus(input: ArchiveStatusInput): ArchiveStatus {
   const { primary, reports, previous, now } = input;
   if (!input.isEnabled) return { conditions: [], fields: {} };
   const report = reports.get(primary ?? '')?.archive;
-  const conditions = [
+  const conditions: ConditionDraft[] = [
     {
-      type: ARCHIVING,
+      type: 'Archiving',
       ...(incompleteStop(input) ?? foreignHistory(input) ?? conditionOf(primary, report)),
     },
     ...laterWrites(input, report),
@@ -96,10 +94,10 @@ function laterWrites(
     ({ timeline, transactions, untilMs, command }) =>
       `The replaced timeline ${timeline} has ${transactions} transaction(s) up to ${input.timeOf(untilMs)} that this cluster lacks. To restore them into another cluster, run "${command}".`,
   );
-  const known = input.previous?.conditions?.find(({ type }) => type === LATER_WRITES);
+  const known = input.previous?.conditions?.find(({ type }) => type === 'LaterWritesStored');
   const message = report?.windows === undefined ? known?.message : sentences?.join(' ');
   return message
-    ? [{ type: LATER_WRITES, status: 'True', reason: 'TimelineReplaced', message }]
+    ? [{ type: 'LaterWritesStored', status: 'True', reason: 'TimelineReplaced', message }]
     : [];
 }
 

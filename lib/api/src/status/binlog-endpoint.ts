@@ -9,8 +9,6 @@ import type { MysqlCluster, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { rfc3339 } from './last-failover.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
 
-export const BINLOG_ENDPOINT_READY = 'BinlogEndpointReady';
-
 export const BINLOG_REASONS = Object.freeze({
   listening: 'Listening',
   notListening: 'NotListening',
@@ -42,7 +40,7 @@ export function binlogStatus(input: BinlogStatusInput): {
   // Removing the field does not close the endpoint of a paused cluster.
   if (cluster.spec.binlog?.endpoint !== true && report === undefined)
     return { conditions: [], fields: {} };
-  const conditions = [{ type: BINLOG_ENDPOINT_READY, ...conditionOf(input, report) }];
+  const conditions = [{ type: 'BinlogEndpointReady' as const, ...conditionOf(input, report) }];
   // During a change of primary, the known consumers are listed as disconnected.
   const consumers =
     report !== undefined && (report.listening || report.consumers.length > 0)

@@ -1,6 +1,6 @@
 /** Decides whether a cluster without a primary needs the user, and says what to run. */
 import type { MemberReport } from '../agent-protocol.ts';
-import { CONDITION_REASONS as R, CONDITION_TYPES as T } from '../conditions.ts';
+import { CONDITION_REASONS as R } from '../conditions.ts';
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
 import { countGtids, EMPTY_GTIDS } from '../gtid.ts';
 import { parseTimeUs } from '../restore-point.ts';
@@ -53,7 +53,7 @@ export function stalledByElection(
   const advice = lostMajority(outage) ?? adviceFor(available(view), outage);
   if (advice === null) return usual;
   const { needsUser, message } = advice;
-  if (needsUser) return { type: T.stalled, status: 'True', reason: R.electionBlocked, message };
+  if (needsUser) return { type: 'Stalled', status: 'True', reason: R.electionBlocked, message };
   return usual.status === 'True' ? usual : { ...usual, message };
 }
 

@@ -1,5 +1,5 @@
 import type { Finding, LogReport, MemberReport } from '../agent-protocol.ts';
-import { CONDITION_REASONS as R, CONDITION_TYPES as T } from '../conditions.ts';
+import { CONDITION_REASONS as R } from '../conditions.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { diskFaultOf } from './disk.ts';
 import { loginsRefused, refusesLogins } from './logins.ts';
@@ -14,7 +14,7 @@ import {
 
 export function available(view: ClusterView): ConditionDraft {
   const no = (reason: string, message: string): ConditionDraft => ({
-    type: T.available,
+    type: 'Available',
     status: 'False',
     reason,
     message,
@@ -78,7 +78,7 @@ export function available(view: ClusterView): ConditionDraft {
 }
 
 function whileOpen(view: ClusterView, log: LogReport): ConditionDraft {
-  const type = T.available;
+  const type = 'Available';
   if (view.site?.role === 'standby') {
     const message = `This site is a standby and serves only reads. Send writes to the site ${view.site.active}.`;
     return { type, status: 'False', reason: R.standby, message };
@@ -127,7 +127,7 @@ function electionObstacle({ members }: ClusterView): Finding | null {
     .flatMap((report) => report?.findings ?? [])
     .filter(
       ({ type, status, reason }) =>
-        type === T.available && status === 'False' && !TRANSIENT_REASONS.has(reason),
+        type === 'Available' && status === 'False' && !TRANSIENT_REASONS.has(reason),
     );
   return obstacles[0] ?? null;
 }
@@ -153,7 +153,7 @@ function thirdVoterAdvice(view: ClusterView): string | null {
 export function redundant(view: ClusterView): ConditionDraft {
   const voters = view.log?.voters ?? [];
   const draft = (status: 'True' | 'False', reason: string, message: string): ConditionDraft => ({
-    type: T.redundant,
+    type: 'Redundant',
     status,
     reason,
     message,
@@ -220,7 +220,7 @@ export function replicationHealthy(view: ClusterView): ConditionDraft {
     reason: string,
     message: string,
   ): ConditionDraft => ({
-    type: T.replicationHealthy,
+    type: 'ReplicationHealthy',
     status,
     reason,
     message,
@@ -269,7 +269,7 @@ export function replicationHealthy(view: ClusterView): ConditionDraft {
 
 export function ready(view: ClusterView): ConditionDraft {
   const draft = (status: 'True' | 'False', reason: string, message: string): ConditionDraft => ({
-    type: T.ready,
+    type: 'Ready',
     status,
     reason,
     message,
@@ -307,30 +307,30 @@ export function stalled(view: ClusterView, problems: readonly FieldProblem[]): C
   if (problems.length > 0) {
     const list = problems.map(({ field, message }) => `${field} ${message}`).join('; ');
     return {
-      type: T.stalled,
+      type: 'Stalled',
       status: 'True',
       reason: R.invalidSpec,
       message: `Invalid spec; the last valid spec remains in effect: ${list}`,
     };
   }
   const refused = loginsRefused(view, view.declared);
-  if (refused !== null) return { type: T.stalled, status: 'True', ...refused };
+  if (refused !== null) return { type: 'Stalled', status: 'True', ...refused };
   const failed = [...view.members].filter(([, report]) => report?.state === 'failed');
   const rejections = describeRejections(view.members);
   if (rejections !== null && failed.length === 0) {
-    return { type: T.stalled, status: 'True', reason: R.settingsRejected, message: rejections };
+    return { type: 'Stalled', status: 'True', reason: R.settingsRejected, message: rejections };
   }
   if (failed.length > 0) {
     const names = failed.map(([name]) => name);
     return {
-      type: T.stalled,
+      type: 'Stalled',
       status: 'True',
       reason: R.memberFailed,
       message: `${describeMembers(view, names)}.`,
     };
   }
   return {
-    type: T.stalled,
+    type: 'Stalled',
     status: 'False',
     reason: R.progressing,
     message: 'No manual action is required.',
@@ -341,7 +341,7 @@ export function stalled(view: ClusterView, problems: readonly FieldProblem[]): C
 export function reconciling(isReady: ConditionDraft, isStalled: ConditionDraft): ConditionDraft {
   if (isReady.status === 'True' || isStalled.status === 'True') {
     return {
-      type: T.reconciling,
+      type: 'Reconciling',
       status: 'False',
       reason: isStalled.status === 'True' ? isStalled.reason : R.upToDate,
       message:
@@ -350,7 +350,7 @@ export function reconciling(isReady: ConditionDraft, isStalled: ConditionDraft):
           : 'Nothing to do.',
     };
   }
-  return { type: T.reconciling, status: 'True', reason: isReady.reason, message: isReady.message };
+  return { type: 'Reconciling', status: 'True', reason: isReady.reason, message: isReady.message };
 }
 
 function membershipDifference({ declared, declaredVoters, log }: ClusterView): readonly string[] {

@@ -1,10 +1,9 @@
-import { CONDITION_TYPES } from '../conditions.ts';
-import { isSiteCondition } from './sites.ts';
+import { isSiteCondition } from '../condition-types.ts';
 import { TABLE_ENGINE_TYPES } from './table-engines.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
 
 const COMPUTED_TYPES: ReadonlySet<string> = new Set([
-  ...Object.values(CONDITION_TYPES),
+  ...['Ready', 'Reconciling', 'Stalled', 'Available', 'Redundant', 'ReplicationHealthy'],
   ...TABLE_ENGINE_TYPES,
 ]);
 

@@ -7,9 +7,6 @@ import { DURATION_PATTERN } from '../v1/values.ts';
 import { refusesLogins } from './logins.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
 
-/** The type of the condition that is present, and False, while flow control throttles writes. */
-export const REPLICAS_KEEPING_UP = 'ReplicasKeepingUp';
-
 /** An allowance for the election and the promotion after a crash of mysqld. */
 const ELECTION_MS = 300;
 /** What a crash adds to the start of a former primary: recovery, and its replicas reconnecting. */
@@ -21,7 +18,7 @@ export function throttling(view: ClusterView): readonly ConditionDraft[] {
   if (!view.open || primary?.throttleDelayMs === undefined) return [];
   return [
     {
-      type: REPLICAS_KEEPING_UP,
+      type: 'ReplicasKeepingUp',
       status: 'False',
       reason: 'WritesThrottled',
       message:

@@ -1,3 +1,4 @@
+export * from '../condition-types.ts';
 export * from './archive.ts';
 export * from './backup-store.ts';
 export * from './binlog-endpoint.ts';
@@ -7,7 +8,6 @@ export * from './flow-control.ts';
 export * from './logins.ts';
 export * from './migration.ts';
 export * from './outages.ts';
-export * from './polarity.ts';
 export * from './reached.ts';
 export * from './recovery-proof.ts';
 export * from './rejected-settings.ts';

@@ -1,7 +1,5 @@
 import type { RecoveryProof } from '../v1/recovery-proof.ts';
 
-export const RECOVERY_PROVEN = 'RecoveryProven';
-
 /** For people; null until a proof has succeeded. */
 export function describeProof(proof: RecoveryProof): string | null {
   const { from, until, restoreSeconds: seconds = 0, resources } = proof;

@@ -1,6 +1,6 @@
 /** Settings that passed admission and that mysqld itself rejects. */
 import type { Finding, MemberReport } from '../agent-protocol.ts';
-import { CONDITION_REASONS, CONDITION_TYPES } from '../conditions.ts';
+import { CONDITION_REASONS } from '../conditions.ts';
 
 const MESSAGE_LENGTH = 1000;
 /** `2026-01-01T00:00:00.000000Z 0 [ERROR] [MY-000077] [Server] /usr/sbin/mysqld: ` */
@@ -11,7 +11,7 @@ export function settingsRejected(why: string): Finding {
   const lines = why.split('\n').map((line) => line.replace(LOG_PREFIX, '').replace(/\.$/u, ''));
   const message = [...new Set(lines)].filter((line) => line !== 'Aborting').join('; ');
   return {
-    type: CONDITION_TYPES.stalled,
+    type: 'Stalled',
     status: 'True',
     reason: CONDITION_REASONS.settingsRejected,
     message: message.slice(0, MESSAGE_LENGTH),

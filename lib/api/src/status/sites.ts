@@ -1,7 +1,9 @@
 /** `status.sites` and the conditions of disaster recovery, from the members' reports. */
+
 import { LINK_REASONS, type LinkReport } from '../agent-protocol/link.ts';
 import type { SiteReport } from '../agent-protocol/sites.ts';
 import type { MemberReport } from '../agent-protocol.ts';
+import type { ConditionType } from '../condition-types.ts';
 import { CONDITION_REASONS } from '../conditions.ts';
 import { countGtids, parseGtidSet } from '../gtid.ts';
 import { formatBytes } from '../quantity.ts';
@@ -10,31 +12,6 @@ import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { FormerSite, SitesStatus } from '../v1/sites-status.ts';
 import { rfc3339 } from './last-failover.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
-
-export const SITE_CONDITIONS = Object.freeze({
-  /** The other site answers. */
-  linked: 'SiteLinked',
-  /** The standby replicates and is within spec.ha.maxLag. Both sites report it. */
-  standbyCurrent: 'StandbyCurrent',
-  /** Present only while the application's Secrets of the two sites differ. */
-  credentialsMatch: 'SiteCredentialsMatch',
-  /** Present only while a client that verifies one site may reject the other. */
-  certificatesMatch: 'SiteCertificatesMatch',
-  /** Present only while exactly one of the sites has `spec.backup`. */
-  backupsMatch: 'SiteBackupsMatch',
-  /** Present only while a standby has no key for the active site's encrypted binlog archive. */
-  archiveReadable: 'SiteArchiveReadable',
-  /** Present only while SQL or data can mean something else at the other site. */
-  settingsMatch: 'SiteSettingsMatch',
-  /** The members report these two as findings. */
-  switching: 'SiteSwitching',
-  blocked: 'SiteBlocked',
-});
-const T = SITE_CONDITIONS;
-
-export function isSiteCondition(type: string): boolean {
-  return Object.values<string>(T).includes(type);
-}
 
 /** `0.5 s (120 transactions)`, or `unknown`. */
 export function describeLag({ lagSeconds, lagTransactions }: SitesStatus): string {
@@ -115,10 +92,10 @@ export function siteConditions(
   const { problem } = link ?? { problem: notStarted(view) };
   const linked: ConditionDraft =
     problem === null
-      ? draft(T.linked, 'True', LINK_REASONS.up, `${sites.peer.name} answers.`)
-      : draft(T.linked, 'False', problem.reason, problem.message);
+      ? draft('SiteLinked', 'True', LINK_REASONS.up, `${sites.peer.name} answers.`)
+      : draft('SiteLinked', 'False', problem.reason, problem.message);
   const message = `The Secrets NAME-credentials of the two sites differ. The standby rejects its own Secret's password, and a promotion would change the application's password. Run radondb site pair --secrets-only at the active site.`;
-  const credentials = draft(T.credentialsMatch, 'False', 'CredentialsDiffer', message);
+  const credentials = draft('SiteCredentialsMatch', 'False', 'CredentialsDiffer', message);
   return [
     linked,
     standbyCurrent(view, status),
@@ -135,13 +112,13 @@ function settingsDiffer(link: LinkReport | undefined, peer: string): ConditionDr
       `${name} is ${JSON.stringify(here)} here and ${JSON.stringify(there)} at ${peer}`,
   );
   const message = `Applications can behave differently after a switch of sites: ${list.join('; ')}. Set the same values in spec.mysql.config of both sites.`;
-  return [draft(T.settingsMatch, 'False', 'SettingsDiffer', message)];
+  return [draft('SiteSettingsMatch', 'False', 'SettingsDiffer', message)];
 }
 
 function archiveUnreadable(link: LinkReport | undefined, secret: string): ConditionDraft[] {
   if (link?.archiveKeyProblem === undefined) return [];
   const message = `${link.archiveKeyProblem}. A forced promotion would lose the writes that only the archive has. Add the age private key to the Secret ${secret} as ${ARCHIVE_KEY_FILE}.`;
-  return [draft(T.archiveReadable, 'False', 'ArchiveKeyInvalid', message)];
+  return [draft('SiteArchiveReadable', 'False', 'ArchiveKeyInvalid', message)];
 }
 
 /**
@@ -154,20 +131,20 @@ export function readyAsSite(
   input: { view: ClusterView; cluster: MysqlCluster; others: readonly ConditionDraft[] },
 ): ConditionDraft {
   const { view, cluster, others } = input;
-  const find = (type: string, isTrue: boolean): ConditionDraft | undefined =>
+  const find = (type: ConditionType, isTrue: boolean): ConditionDraft | undefined =>
     others.find((it) => it.type === type && (it.status === 'True') === isTrue);
   const { sites } = cluster.spec;
   const isStandby =
     view.site === null ? sites?.active !== sites?.self : view.site.role === 'standby';
-  const unlinked = isStandby && view.log !== null ? find(T.linked, false) : undefined;
-  const cause = find(T.blocked, true) ?? unlinked ?? find(T.switching, true);
+  const unlinked = isStandby && view.log !== null ? find('SiteLinked', false) : undefined;
+  const cause = find('SiteBlocked', true) ?? unlinked ?? find('SiteSwitching', true);
   if (cause !== undefined) return draft(ready.type, 'False', cause.reason, cause.message);
   if (ready.status !== 'True' || view.site === null || sites === undefined) return ready;
   if (sites.active !== view.site.active) {
     const message = `The active site is still ${view.site.active}; spec.sites asks for ${sites.active}.`;
     return draft(ready.type, 'False', CONDITION_REASONS.siteSwitchPending, message);
   }
-  const behind = isStandby ? find(T.standbyCurrent, false) : undefined;
+  const behind = isStandby ? find('StandbyCurrent', false) : undefined;
   return behind === undefined ? ready : draft(ready.type, 'False', behind.reason, behind.message);
 }
 
@@ -178,7 +155,7 @@ export function stalledAsSite(
   if (stalled.reason === CONDITION_REASONS.invalidSpec) return stalled;
   const cause = others.find(
     ({ type, status, reason }) =>
-      (type === T.blocked && status === 'True') || reason === 'SitesMissing',
+      (type === 'SiteBlocked' && status === 'True') || reason === 'SitesMissing',
   );
   return cause === undefined ? stalled : draft(stalled.type, 'True', cause.reason, cause.message);
 }
@@ -186,7 +163,7 @@ export function stalledAsSite(
 /** The messages have no figures, so that the status is not rewritten as the lag changes. */
 function standbyCurrent(view: ClusterView, status: SitesStatus | undefined): ConditionDraft {
   const current = (is: ConditionDraft['status'], reason: string, message: string): ConditionDraft =>
-    draft(T.standbyCurrent, is, reason, message);
+    draft('StandbyCurrent', is, reason, message);
   const lead = status?.role === 'Standby' ? primaryOf(view) : null;
   // A replay stops the applier. That leaves an error if the link broke within a transaction.
   const isReplaying =
@@ -236,7 +213,7 @@ function isBehindItsStandby(status: SitesStatus | undefined): boolean {
 
 function specMissing({ active, term }: SitesStatus): ConditionDraft {
   const message = `The data belongs to a standby of ${active}, but spec.sites is missing, so the cluster stays read-only. Restore spec.sites with active: ${active} and term: ${term}.`;
-  return draft(T.linked, 'False', 'SitesMissing', message);
+  return draft('SiteLinked', 'False', 'SitesMissing', message);
 }
 
 function notStarted({ log }: ClusterView): NonNullable<LinkReport['problem']> {
@@ -295,7 +272,7 @@ function roleOf(role: SiteReport['role']): SitesStatus['role'] {
 }
 
 function draft(
-  type: string,
+  type: ConditionType,
   status: ConditionDraft['status'],
   reason: string,
   message: string,

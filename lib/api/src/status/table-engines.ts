@@ -5,8 +5,7 @@ import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
 
 const EMPTIED = 'TablesEmptied';
-export const TABLES_NOT_INNODB = 'TablesNotInnodb';
-export const TABLE_ENGINE_TYPES: readonly string[] = [EMPTIED, TABLES_NOT_INNODB];
+export const TABLE_ENGINE_TYPES: readonly string[] = [EMPTIED, 'TablesNotInnodb'];
 
 /** A converted table stays empty on a replica, and clones and backups then copy it unnoticed. */
 export const TABLE_ENGINE_ADVICE =

@@ -1,5 +1,6 @@
 import type { SiteReport } from '../agent-protocol/sites.ts';
 import type { LogReport, MemberReport } from '../agent-protocol.ts';
+import type { ConditionType } from '../condition-types.ts';
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
 import { parseDurationMs } from '../duration.ts';
 import { memberNames, readerNames } from '../names.ts';
@@ -9,7 +10,7 @@ import { diskFaultOf } from './disk.ts';
 
 /** A condition without `lastTransitionTime` and `observedGeneration`. */
 export interface ConditionDraft {
-  readonly type: string;
+  readonly type: ConditionType;
   readonly status: 'True' | 'False' | 'Unknown';
   readonly reason: string;
   readonly message: string;

@@ -7,7 +7,6 @@ import { DURATION_PATTERN } from './values.ts';
 
 /** On a MysqlCluster: a new value copies everything to the second store now. */
 export const COPY_BACKUPS_ANNOTATION = 'radondb.com/copy-backups';
-export const BACKUP_COPIED = 'BackupCopied';
 export const DEFAULT_COPY_WINDOW = '336h';
 
 /** `MysqlCluster.spec.backup.copy`. */

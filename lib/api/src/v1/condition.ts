@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox';
+import type { ConditionType } from '../condition-types.ts';
 import { listMap } from './structural.ts';
 
 const conditionSchema = Type.Object(
@@ -32,3 +33,7 @@ export const observedGenerationSchema = Type.Integer({
 });
 
 export type Condition = Static<typeof conditionSchema>;
+export type ClusterCondition = Condition & { type: ConditionType };
+
+/** The same schema, for which the compiler accepts only the types of `CLUSTER_CONDITIONS`. */
+export const clusterConditionsSchema = Type.Unsafe<ClusterCondition[]>(conditionsSchema);

@@ -3,9 +3,6 @@ import { referenceSchema } from './backup-store.ts';
 import { keySchema } from './containers.ts';
 import { closed } from './structural.ts';
 
-/** The condition that reports `spec.initSql`. */
-export const INITIALIZED = 'Initialized';
-
 const keyRef = (kind: string) =>
   Type.Optional(
     Type.Object(

@@ -5,7 +5,7 @@ import { autoscaleStatusSchema } from './autoscale.ts';
 import { backupCopyStatusSchema } from './backup-copy.ts';
 import { binlogConsumersSchema } from './binlog-consumers.ts';
 import { bootstrapStatusSchema } from './bootstrap.ts';
-import { conditionsSchema, observedGenerationSchema } from './condition.ts';
+import { clusterConditionsSchema, observedGenerationSchema } from './condition.ts';
 import { maintenanceStatusSchema } from './maintenance.ts';
 import { migrationStatusSchema } from './migration-status.ts';
 import { placementStatusSchema } from './primary.ts';
@@ -205,7 +205,7 @@ const copySchema = Type.Object(
 export const mysqlClusterStatusSchema = Type.Object(
   {
     observedGeneration: Type.Optional(observedGenerationSchema),
-    conditions: Type.Optional(conditionsSchema),
+    conditions: Type.Optional(clusterConditionsSchema),
     primary: Type.Optional(text('The member that accepts writes.')),
     epoch: Type.Optional(count('Current epoch. It increases with every change of primary.')),
     replicas: Type.Optional(count('Number of existing voters.')),

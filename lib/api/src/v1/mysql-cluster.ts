@@ -38,7 +38,7 @@ export const mysqlClusterSchema = Type.Object(
 /** A MysqlCluster before defaults are applied. */
 export type MysqlCluster = Static<typeof mysqlClusterSchema>;
 
-export type { Condition } from './condition.ts';
+export type { ClusterCondition, Condition } from './condition.ts';
 export { API_VERSION } from './group.ts';
 export type { MysqlClusterSpec } from './mysql-cluster-spec.ts';
 export type {

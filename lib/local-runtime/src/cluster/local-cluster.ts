@@ -12,8 +12,8 @@ import {
   type TlsMaterial,
 } from '@radondb/agent-client';
 import {
+  type ClusterCondition,
   CONDITION_REASONS,
-  type Condition,
   computeStatus,
   MEMBER_PORTS,
   type MysqlCluster,
@@ -22,7 +22,6 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { isMigrating, isSiteCondition } from '@radondb/api/status';
-import { INITIALIZED } from '@radondb/api/v1';
 import { type KnownAccounts, RouteMerger, RouteTable } from '@radondb/proxy';
 import { anySignal, messageOf } from '@radondb/runtime';
 import { LOOPBACK } from '@radondb/runtime/command';
@@ -356,7 +355,7 @@ export function conditionsOf(live: Status, { metadata, status: stored }: MysqlCl
   const isStale = isReady(stored?.conditions) && !isReady(live.conditions);
   if (stored?.conditions && isMigrating({ status: stored }) && !isStale) return stored.conditions;
   // Healthy members are not Ready before spec.initSql has run.
-  const initialized = stored?.conditions?.find(({ type }) => type === INITIALIZED);
+  const initialized = stored?.conditions?.find(({ type }) => type === 'Initialized');
   if (initialized?.status === 'False' && isReady(live.conditions)) return stored?.conditions ?? [];
   const overrides =
     stored?.observedGeneration === generation ? controllerStall(stored?.conditions) : [];
@@ -370,7 +369,7 @@ export function conditionsOf(live: Status, { metadata, status: stored }: MysqlCl
 }
 
 /** The stored Stalled and Reconciling conditions, if only the controller knows the reason. */
-function controllerStall(stored: readonly Condition[] = []): readonly Condition[] {
+function controllerStall(stored: readonly ClusterCondition[] = []): readonly ClusterCondition[] {
   const { loginsRefused, settingsRejected, memberFailed, electionBlocked } = CONDITION_REASONS;
   const sites = stored.filter(({ type }) => isSiteCondition(type)).map(({ reason }) => reason);
   const reported: readonly string[] = [

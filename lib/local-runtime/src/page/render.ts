@@ -1,5 +1,6 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
 import { isTrue } from '@radondb/api';
+import type { ConditionType } from '@radondb/api/status';
 import { describeLag, describeRecoverable, needsAttention } from '@radondb/api/status';
 import type { ClusterView, MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
@@ -55,7 +56,7 @@ function roleFacts({ cluster: { status } }: ClusterView): Html {
 
 function badges(view: ClusterView): Html {
   const sites = view.cluster.status?.sites;
-  const badge = (type: string, words: readonly [string, string]): Html =>
+  const badge = (type: ConditionType, words: readonly [string, string]): Html =>
     isTrue(view.cluster, type)
       ? html`<span class="badge good">${words[0]}</span>`
       : html`<span class="badge bad">${words[1]}</span>`;

@@ -4,11 +4,6 @@ import type { ConditionDraft } from '@radondb/api/status';
 import { nameList } from '@radondb/runtime';
 import { type Decision, namespaceOf } from './plan.ts';
 
-export const SWEEP_CONDITIONS = Object.freeze({
-  checked: 'AccountsChecked',
-  unclaimed: 'AccountsUnclaimed',
-});
-
 export const SWEEP_REASONS = Object.freeze({
   accountsLocked: 'AccountsLocked',
   notEnforced: 'NotEnforced',
@@ -23,7 +18,7 @@ export const SWEEP_EVENT_REASONS = Object.freeze({
   revoked: 'GrantsRevoked',
 });
 
-const [T, R, E] = [SWEEP_CONDITIONS, SWEEP_REASONS, SWEEP_EVENT_REASONS];
+const [R, E] = [SWEEP_REASONS, SWEEP_EVENT_REASONS];
 
 export interface SweepEvent {
   readonly type: 'Normal' | 'Warning';
@@ -73,21 +68,21 @@ export function conditionsOf(decisions: readonly Decision[]): readonly Condition
     conditions.push(notChecked(R.notEnforced, message.trimEnd()));
   } else if (locked !== '')
     conditions.push({
-      type: T.checked,
+      type: 'AccountsChecked',
       status: 'True',
       reason: R.accountsLocked,
       message: ofLocked,
     });
   if (unclaimed !== '') {
     const message = `These accounts have no MysqlUser, and can still log in: ${unclaimed}. Create the MysqlUser that is shown for each. To drop an account, then delete its MysqlUser.`;
-    conditions.push({ type: T.unclaimed, status: 'True', reason: R.userMissing, message });
+    conditions.push({ type: 'AccountsUnclaimed', status: 'True', reason: R.userMissing, message });
   }
   return conditions;
 }
 
 export function agentTooOld(members: readonly string[]): ConditionDraft {
   const message = `The agent of ${nameList(members)} is older than the operator. Until the cluster is restarted, spec.accounts may not be enforced for accounts whose MysqlUser was deleted, and open sessions of locked or dropped accounts can continue.`;
-  return { type: T.checked, status: 'Unknown', reason: R.agentTooOld, message };
+  return { type: 'AccountsChecked', status: 'Unknown', reason: R.agentTooOld, message };
 }
 
 export function checkFailed(why: string): ConditionDraft {
@@ -95,7 +90,7 @@ export function checkFailed(why: string): ConditionDraft {
 }
 
 function notChecked(reason: string, message: string): ConditionDraft {
-  return { type: T.checked, status: 'False', reason, message };
+  return { type: 'AccountsChecked', status: 'False', reason, message };
 }
 
 function describe({ user, host, owner }: MarkedAccount): string {

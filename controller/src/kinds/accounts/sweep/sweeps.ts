@@ -15,14 +15,7 @@ import { persistedState } from '../../cluster/persisted-state.ts';
 import { stamped } from '../../stamped.ts';
 import { moveRequest } from '../copies.ts';
 import { activeSiteOf } from '../observe-cluster.ts';
-import {
-  agentTooOld,
-  checkFailed,
-  conditionsOf,
-  eventsOf,
-  SWEEP_CONDITIONS,
-  type SweepEvent,
-} from './describe.ts';
+import { agentTooOld, checkFailed, conditionsOf, eventsOf, type SweepEvent } from './describe.ts';
 import { cachedObjects, liveObjects, type SweepReaders } from './observe.ts';
 import { type Decision, isChange, namespaceOf, planSweep } from './plan.ts';
 
@@ -68,7 +61,7 @@ export class AccountSweeps {
   /** Adds the result of the last check, which can be that of an earlier controller. */
   withConditions(observation: Observation, status: MysqlClusterStatus): MysqlClusterStatus {
     const { conditions: before = [] } = storedStatus(observation);
-    const types: readonly string[] = Object.values(SWEEP_CONDITIONS);
+    const types: readonly string[] = ['AccountsChecked', 'AccountsUnclaimed'];
     const last =
       this.#lastOf(observation)?.conditions ??
       before.filter(({ type, status: is }) => types.includes(type) && is !== 'Unknown');

@@ -4,7 +4,7 @@ import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ClusterView, ConditionDraft } from '@radondb/api/status';
 import type { AutoscaleStatus } from '@radondb/api/v1';
 import { EVENT_REASONS as E, type EventReason, type PlannedEvent } from '../actions.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
@@ -22,7 +22,7 @@ interface Scaling {
 export function describeScaling(scaling: Scaling): FeaturePlan {
   const event = eventOf(scaling);
   return {
-    conditions: [{ type: T.autoscaling, ...verdictOf(scaling) }],
+    conditions: [{ type: 'Autoscaling', ...verdictOf(scaling) }],
     events: event === null ? [] : [event],
   };
 }
@@ -85,7 +85,7 @@ function eventOf(scaling: Scaling): PlannedEvent | null {
     case 'drain-timeout':
       return event(E.readerRemoved, `Removing ${last} with open connections: the drain timed out`);
     case 'at-maximum': {
-      if (storedReason(observation, T.autoscaling) === R.maximumReached) return null;
+      if (storedReason(observation, 'Autoscaling') === R.maximumReached) return null;
       const note = `Cannot add a reader: the maximum is ${policy.max}, and ${load}`;
       return { ...event(E.readerLimitReached, note), type: 'Warning' };
     }

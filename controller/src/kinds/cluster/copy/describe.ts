@@ -1,12 +1,12 @@
 /** The conditions of a cluster that is being separated, or that cannot use a part of its spec. Pure. */
+
 import {
   type CompleteMysqlCluster,
   SEPARATION_REASONS as R,
-  SEPARATED,
   type SeparationChoice,
   separateCommand,
 } from '@radondb/api';
-import type { ConditionDraft } from '@radondb/api/status';
+import type { ConditionDraft, ConditionType } from '@radondb/api/status';
 import { openPrimary } from '../facts/open-primary.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
@@ -31,7 +31,7 @@ export function separationConditions(seen: Seen, step: Step): readonly Condition
     step.separation.step === undefined ? suspension(seen, step) : progress(seen, step);
   if (verdict === null) return [];
   const [reason, message] = verdict;
-  const condition = (type: string, is: boolean): ConditionDraft => ({
+  const condition = (type: ConditionType, is: boolean): ConditionDraft => ({
     type,
     status: is ? 'True' : 'False',
     reason,
@@ -39,9 +39,9 @@ export function separationConditions(seen: Seen, step: Step): readonly Condition
   });
   // From the step `open` on, the members explain their own state.
   if ((step.separation.step ?? 'open') === 'open' || seen.cluster.spec.replicas === 0)
-    return [condition(SEPARATED, false)];
+    return [condition('Separated', false)];
   return [
-    ...[SEPARATED, 'Ready', 'Available'].map((type) => condition(type, false)),
+    ...(['Separated', 'Ready', 'Available'] as const).map((type) => condition(type, false)),
     condition('Reconciling', reason === R.separating),
     condition('Stalled', reason !== R.separating),
   ];
@@ -67,7 +67,7 @@ function progress(seen: Seen, step: Step): Verdict {
     case 'members': {
       const waiting = `Waiting for ${voters.filter((it) => !heldVolumes.has(it)).join(', ')} to report their transactions`;
       if (observation.keepsAgentImage) return working(`${waiting}, but ${OLD_AGENT_IMAGE}.`);
-      const since = storedStatus(observation).conditions?.find(({ type }) => type === SEPARATED);
+      const since = storedStatus(observation).conditions?.find(({ type }) => type === 'Separated');
       const isLate = observation.nowMs - Date.parse(since?.lastTransitionTime ?? '') > PATIENCE_MS;
       if (!isLate || heldVolumes.size === 0) return working(`${waiting}.`);
       return working(
@@ -132,7 +132,7 @@ export function wentBackConditions(
   const { name, namespace = 'default' } = cluster.metadata;
   const command = separateCommand({ name, namespace, clusterId }, 'new-timeline');
   const message = `The volumes of ${reverted.join(', ')} have gone back to an earlier state, so no primary can be elected. To continue from the most advanced volume, run: ${command}`;
-  return [SEPARATED, 'Reconciling', 'Stalled'].map((type) => ({
+  return (['Separated', 'Reconciling', 'Stalled'] as const).map((type) => ({
     type,
     status: type === 'Stalled' ? 'True' : 'False',
     reason: R.wentBack,

@@ -5,7 +5,6 @@ import {
   isSameLineage,
   parseSeparationRequest,
   SEPARATE_ANNOTATION,
-  SEPARATED,
   SEPARATION_REASONS,
   type Separation,
   statefulSetName,
@@ -66,7 +65,7 @@ export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null)
         : []),
       ...wentBackConditions(observation, voters, persisted?.clusterId ?? ''),
       ...(obstacle
-        ? [{ type: SEPARATED, status: 'False', reason, message: obstacle } as const]
+        ? [{ type: 'Separated', status: 'False', reason, message: obstacle } as const]
         : []),
     ],
   };

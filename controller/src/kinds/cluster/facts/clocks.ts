@@ -1,6 +1,6 @@
 /** Reports clocks that differ from the controller's. Pure. */
 import type { ConditionDraft } from '@radondb/api/status';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS } from '../facts/reasons.ts';
 import { storedReason } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 
@@ -22,7 +22,7 @@ export function mayIssueCertificates({ apiServerAheadMs = 0 }: Observation): boo
 
 export function clockConditions(observation: Observation): readonly ConditionDraft[] {
   const { membersAheadMs = [], apiServerAheadMs = 0 } = observation;
-  const type = CONTROLLER_CONDITIONS.clockSkew;
+  const type = 'ClockSkew';
   const leastMs = storedReason(observation, type) === undefined ? SKEW_MS : SKEW_MS / 2;
   const wrong = [...membersAheadMs, ['the API server', apiServerAheadMs] as const]
     .filter(([, ms]) => Math.abs(ms) >= leastMs)

@@ -2,7 +2,7 @@
 import type { ConditionDraft } from '@radondb/api/status';
 import type { MaintenanceStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
@@ -47,8 +47,8 @@ export function maintenanceStatus(observation: Observation, work: MaintenanceWor
   const { message } = condition;
   const reason = R.waitingForWindow;
   const ofRestarts: readonly ConditionDraft[] = [
-    { type: T.configApplied, status: 'False', reason, message },
-    { type: T.pendingRestart, status: 'True', reason, message },
+    { type: 'ConfigApplied', status: 'False', reason, message },
+    { type: 'PendingRestart', status: 'True', reason, message },
   ];
   const isDeferred = restarts.deferred.length > 0 && isRolloutIdle;
   return {
@@ -74,11 +74,11 @@ function waitingFor(
   windowStart: string,
 ): ConditionDraft {
   const message = `Waiting for the maintenance window at ${windowStart}: ${waiting.join('; ')}. To start now, run kubectl radondb maintenance run ${cluster.metadata.name}.`;
-  return { type: T.maintenancePending, status: 'True', reason: R.waitingForWindow, message };
+  return { type: 'MaintenancePending', status: 'True', reason: R.waitingForWindow, message };
 }
 
 function notWaiting(pending: readonly string[]): ConditionDraft {
-  const base = { type: T.maintenancePending, status: 'False' } as const;
+  const base = { type: 'MaintenancePending', status: 'False' } as const;
   return pending.length === 0
     ? { ...base, reason: R.nothingPending, message: 'No change is waiting for the window.' }
     : { ...base, reason: R.maintenanceRunning, message: `In progress: ${pending.join('; ')}.` };

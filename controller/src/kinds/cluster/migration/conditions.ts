@@ -1,5 +1,7 @@
 /** The conditions that a migration explains better than the members' reports. Pure. */
+
 import { CONDITION_REASONS, type CompleteMysqlCluster, parseDurationMs } from '@radondb/api';
+import type { ConditionType } from '@radondb/api/status';
 import { type ConditionDraft, reconciling } from '@radondb/api/status';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 
@@ -19,7 +21,7 @@ export function migrationConditions(
   if (status === undefined || isMigrationOver(status) || spec.replicas === 0) return [];
   if (ready === undefined || available === undefined || stalled === undefined) return [];
   const { phase, reason, message, verification, lagSeconds } = status;
-  const draftOf = (type: string, is: boolean, why: string): ConditionDraft => ({
+  const draftOf = (type: ConditionType, is: boolean, why: string): ConditionDraft => ({
     type,
     status: is ? 'True' : 'False',
     reason: why,

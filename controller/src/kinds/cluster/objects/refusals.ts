@@ -1,13 +1,14 @@
 /** What follows when the API server refuses an object, usually because of an admission policy. Pure. */
+
 import { type MysqlClusterStatus, membersServiceName, primaryServiceName } from '@radondb/api';
+import type { ConditionType } from '@radondb/api/status';
 import { ApiError } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from '../actions.ts';
-import { CONTROLLER_CONDITIONS } from '../facts/reasons.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 
-const TYPE = CONTROLLER_CONDITIONS.resourcesRefused;
+const TYPE = 'ResourcesRefused';
 /** A policy can answer with pages of text. */
 const QUOTED_CHARACTERS = 600;
 
@@ -48,7 +49,7 @@ export function withRefusals(
   }
   const { name, generation } = observation.cluster.metadata;
   const quotes = [...refused].map(([what, why]) => `${what}: ${why.slice(0, QUOTED_CHARACTERS)}`);
-  const conditionOf = (type: string, value: 'True' | 'False') => ({
+  const conditionOf = (type: ConditionType, value: 'True' | 'False') => ({
     type,
     status: value,
     reason: EVENT_REASONS.applyFailed,

@@ -10,7 +10,7 @@ import type { ConditionDraft } from '@radondb/api/status';
 import { secretTexts } from '@radondb/kube/clusters';
 import { isValidFor } from '../../../certificates/server-certificate.ts';
 import { servedCertificate } from '../../../certificates/server-step.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 import { oldAgents, outdatedCopies, proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
@@ -46,7 +46,7 @@ export function proxyStatus(
   const status = cause.reason === R.proxyAvailable ? 'True' : 'False';
   const message = `The connection Secrets name ${host}, which accepts no connections. ${cause.message}`;
   return {
-    condition: { type: CONTROLLER_CONDITIONS.proxyReady, status, ...cause },
+    condition: { type: 'ProxyReady', status, ...cause },
     ...(isNamed && { endpoint: `${host}:3306` }),
     ...(isNamed &&
       ready === 0 && {

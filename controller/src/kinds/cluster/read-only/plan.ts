@@ -3,7 +3,7 @@ import type { CompleteMysqlCluster, MemberReport } from '@radondb/api';
 import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import { openPrimary } from '../facts/open-primary.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
@@ -17,7 +17,7 @@ export function planReadOnly(
   cluster: CompleteMysqlCluster | null,
   isInForce: boolean,
 ): FeaturePlan {
-  const stored = storedStatus(observation).conditions?.find(({ type }) => type === T.readOnly);
+  const stored = storedStatus(observation).conditions?.find(({ type }) => type === 'ReadOnly');
   const primary = openPrimary(observation);
   const isRecorded = primary === null ? stored?.status === 'True' : primary.log.readOnly === true;
   const isWanted = cluster === null ? isRecorded : cluster.spec.readOnly === true;
@@ -80,5 +80,5 @@ function whileUnwanted(primary: MemberReport | null, stored?: ConditionDraft): C
 }
 
 function draft(status: ConditionDraft['status'], reason: string, message: string): ConditionDraft {
-  return { type: T.readOnly, status, reason, message };
+  return { type: 'ReadOnly', status, reason, message };
 }

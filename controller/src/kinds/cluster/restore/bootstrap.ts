@@ -12,6 +12,7 @@ import {
   targetOrDefault,
 } from '@radondb/api';
 import type { RestoreReport } from '@radondb/api/agent-protocol';
+import type { ConditionType } from '@radondb/api/status';
 import {
   describeRestored,
   describeRestoreProgress,
@@ -194,7 +195,7 @@ export function bootstrapConditions(status: BootstrapStatus | undefined) {
   const isFailed = status.phase === 'Failed';
   const reason = isFailed ? 'RestoreFailed' : 'Restoring';
   const message = isFailed ? `The restore failed: ${status.message}` : status.message;
-  const condition = (type: string, is: boolean) =>
+  const condition = (type: ConditionType, is: boolean) =>
     ({ type, status: is ? 'True' : 'False', reason, message }) as const;
   return [
     condition('Ready', false),

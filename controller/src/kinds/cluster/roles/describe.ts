@@ -2,7 +2,7 @@
 import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import { EVENT_REASONS } from '../actions.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { PlacementContext } from './context.ts';
@@ -19,11 +19,11 @@ export function describePlacement(
 ): FeaturePlan {
   const verdict = verdictOf(context, placement);
   const { reason, message: note } = verdict;
-  const isNews = storedReason(context.observation, T.primaryPlaced) !== reason;
+  const isNews = storedReason(context.observation, 'PrimaryPlaced') !== reason;
   const isWarning = reason === R.nonPromotablePrimary || reason === R.noPromotableVoter;
   const warning = { type: 'Warning', reason: EVENT_REASONS.nonPromotablePrimary } as const;
   return {
-    conditions: [{ type: T.primaryPlaced, ...verdict }],
+    conditions: [{ type: 'PrimaryPlaced', ...verdict }],
     events: isNews && isWarning ? [{ ...warning, action: 'ElectPrimary', note }] : [],
   };
 }

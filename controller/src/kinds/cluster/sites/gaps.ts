@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import type { CompleteMysqlCluster } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol';
-import { type ConditionDraft, SITE_CONDITIONS as T } from '@radondb/api/status';
+import type { ConditionDraft } from '@radondb/api/status';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
@@ -24,7 +24,7 @@ export function siteGaps(
   const before = storedStatus(observation).conditions ?? [];
   const certificates =
     links.length === 0
-      ? before.filter(({ type }) => type === T.certificatesMatch)
+      ? before.filter(({ type }) => type === 'SiteCertificatesMatch')
       : certificateGap(spec, links, names.peer);
   return { conditions: [...certificates, ...backupGap(observation, spec, links, names)] };
 }
@@ -40,12 +40,12 @@ function backupGap(
   const heard = links.flatMap(({ peerProfile }) => peerProfile?.hasBackups ?? []);
   const differs =
     heard.length === 0
-      ? storedReason(observation, T.backupsMatch) === reason
+      ? storedReason(observation, 'SiteBackupsMatch') === reason
       : heard.includes(!hasBackups);
   if (!differs) return [];
   const [lacking, other] = hasBackups ? [peer, self] : [self, peer];
   const message = `Site ${lacking} has no spec.backup, although ${other} has. While ${lacking} is active, no backups are taken and no binlogs are archived. Set spec.backup and create a BackupSchedule at ${lacking}.`;
-  return [{ type: T.backupsMatch, status: 'False', reason, message }];
+  return [{ type: 'SiteBackupsMatch', status: 'False', reason, message }];
 }
 
 function certificateGap(
@@ -54,7 +54,7 @@ function certificateGap(
   peer: string,
 ): readonly ConditionDraft[] {
   const mismatch = (reason: string, message: string): readonly ConditionDraft[] => [
-    { type: T.certificatesMatch, status: 'False', reason, message },
+    { type: 'SiteCertificatesMatch', status: 'False', reason, message },
   ];
   const theirs = links.find((it) => it.peerProfile?.extraNames)?.peerProfile?.extraNames;
   if (theirs === undefined)

@@ -5,9 +5,9 @@
 
 import {
   binlogServiceName,
+  type ClusterCondition,
   CONDITION_REASONS,
   type CompleteMysqlCluster,
-  type Condition,
   computeStatus,
   credentialsSecretName,
   type FieldProblem,
@@ -19,11 +19,12 @@ import {
   recordOf,
   replicasServiceName,
 } from '@radondb/api';
+import type { ConditionDraft, ConditionType } from '@radondb/api/status';
 import { archiveStatus, describeRejections } from '@radondb/api/status';
 import { objectKey } from '@radondb/kube/clusters';
 import { clockConditions } from '../facts/clocks.ts';
 import type { PodFacts } from '../facts/pods.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { migrationConditions } from '../migration/conditions.ts';
 import { describeIgnoredFallback } from '../objects/read-fallback.ts';
@@ -66,8 +67,6 @@ export interface ClusterStatusInput {
 
 /** The role label is normally set within milliseconds of a change of primary. */
 const LABEL_WITHIN_MS = 10_000;
-
-type Draft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
 
 export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterStatus {
   const { observation, problems, quorumLoss } = input;
@@ -141,14 +140,14 @@ function declared(input: ClusterStatusInput): MysqlCluster {
 function conditions(
   input: ClusterStatusInput,
   computed: MysqlClusterStatus,
-  more: readonly Draft[],
+  more: readonly ConditionDraft[],
   proxy: ProxyStatus,
-): Condition[] {
+): ClusterCondition[] {
   const { observation } = input;
   const { restore, migration } = input.features.fields;
   const { generation } = observation.cluster.metadata;
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.conditions;
-  const drafts = new Map<string, Draft>(computed.conditions?.map((it) => [it.type, it]));
+  const drafts = new Map<string, ConditionDraft>(computed.conditions?.map((it) => [it.type, it]));
   const changed = [
     ...missingLabelConditions(input, computed),
     ...quorumLossConditions(input, drafts),
@@ -193,7 +192,7 @@ function conditions(
 function missingLabelConditions(
   { observation }: ClusterStatusInput,
   { primary, conditions: computed = [], lastFailover }: MysqlClusterStatus,
-): readonly Draft[] {
+): readonly ConditionDraft[] {
   const isReady = computed.some(({ type, status }) => type === 'Ready' && status === 'True');
   const pod = observation.objects.get(objectKey('Pod', primary ?? ''));
   if (!isReady || pod === undefined || pod.metadata.labels?.[ROLE_LABEL] === 'primary') return [];
@@ -213,8 +212,8 @@ function missingLabelConditions(
 /** Appends what `quorumLossPolicy` will do to the conditions that report the outage. */
 function quorumLossConditions(
   { quorumLoss }: ClusterStatusInput,
-  computed: ReadonlyMap<string, Draft>,
-): readonly Draft[] {
+  computed: ReadonlyMap<string, ConditionDraft>,
+): readonly ConditionDraft[] {
   if (quorumLoss === null) return [];
   return ['Ready', 'Available']
     .flatMap((type) => computed.get(type) ?? [])
@@ -224,8 +223,8 @@ function quorumLossConditions(
 /** Overrides the computed conditions during hibernation, a rollout or a change of settings. */
 function progressConditions(
   { cluster, problems, rollout, pods, isPaused, unset }: ClusterStatusInput,
-  computed: ReadonlyMap<string, Draft>,
-): readonly Draft[] {
+  computed: ReadonlyMap<string, ConditionDraft>,
+): readonly ConditionDraft[] {
   if (cluster === null || problems.length > 0) return [];
   const { replicas } = cluster.spec;
   if (replicas === 0 && pods.length === 0 && !isPaused) return hibernated();
@@ -246,10 +245,10 @@ function progressConditions(
   ];
 }
 
-function hibernated(): readonly Draft[] {
+function hibernated(): readonly ConditionDraft[] {
   const message =
     'spec.replicas is 0: all members are stopped and their volumes are kept. Restore spec.replicas to start them.';
-  const off = ['Ready', 'Available', 'Redundant', 'ReplicationHealthy'].map((type) => ({
+  const off = (['Ready', 'Available', 'Redundant', 'ReplicationHealthy'] as const).map((type) => ({
     type,
     status: 'False' as const,
     reason: R.hibernated,
@@ -258,23 +257,23 @@ function hibernated(): readonly Draft[] {
   return [...off, idle()];
 }
 
-function idle(): Draft {
+function idle(): ConditionDraft {
   const { upToDate } = CONDITION_REASONS;
   return { type: 'Reconciling', status: 'False', reason: upToDate, message: 'Nothing to do.' };
 }
 
 /** The conditions Paused, ConfigApplied and PendingRestart. */
-function controllerConditions(input: ClusterStatusInput): readonly Draft[] {
+function controllerConditions(input: ClusterStatusInput): readonly ConditionDraft[] {
   const { isPaused, problems, rollout } = input;
-  const paused: Draft = isPaused
+  const paused: ConditionDraft = isPaused
     ? {
-        type: T.paused,
+        type: 'Paused',
         status: 'True',
         reason: R.asked,
         message: 'spec.paused is true: reconciliation is paused. Automatic failover stays active.',
       }
     : {
-        type: T.paused,
+        type: 'Paused',
         status: 'False',
         reason: R.notPaused,
         message: 'The operator is reconciling the cluster.',
@@ -287,8 +286,8 @@ function controllerConditions(input: ClusterStatusInput): readonly Draft[] {
         : 'Waiting for certificates or passwords to be created.';
     return [
       paused,
-      { type: T.configApplied, status: 'Unknown', reason: R.notReconciled, message },
-      { type: T.pendingRestart, status: 'Unknown', reason: R.notReconciled, message },
+      { type: 'ConfigApplied', status: 'Unknown', reason: R.notReconciled, message },
+      { type: 'PendingRestart', status: 'Unknown', reason: R.notReconciled, message },
     ];
   }
   const isHibernating = input.cluster?.spec.replicas === 0;
@@ -299,46 +298,54 @@ function withIgnoredFields({
   cluster,
   observation,
   rollout,
-}: ClusterStatusInput): readonly Draft[] {
+}: ClusterStatusInput): readonly ConditionDraft[] {
   const message =
     describeIgnoredFields(cluster, observation.reports) ??
     describeIgnoredFallback(cluster, observation);
   if (message === null || rollout?.kind !== 'done') return [];
-  return [{ type: T.configApplied, status: 'False', reason: R.agentTooOld, message }];
+  return [{ type: 'ConfigApplied', status: 'False', reason: R.agentTooOld, message }];
 }
 
-function withoutLogs({ cluster, observation, rollout }: ClusterStatusInput): readonly Draft[] {
+function withoutLogs({
+  cluster,
+  observation,
+  rollout,
+}: ClusterStatusInput): readonly ConditionDraft[] {
   const message = describeMissingLogs(cluster, observation.reports);
   if (message === null || rollout?.kind !== 'done') return [];
-  return [{ type: T.configApplied, status: 'False', reason: R.logsNeedRestart, message }];
+  return [{ type: 'ConfigApplied', status: 'False', reason: R.logsNeedRestart, message }];
 }
 
-function notApplied({ observation }: ClusterStatusInput): readonly Draft[] {
+function notApplied({ observation }: ClusterStatusInput): readonly ConditionDraft[] {
   const message = describeRejections(observation.reports);
   if (message === null) return [];
   const reason = CONDITION_REASONS.settingsRejected;
-  return [{ type: T.configApplied, status: 'False', reason, message }];
+  return [{ type: 'ConfigApplied', status: 'False', reason, message }];
 }
 
-function settingsCondition(type: string, status: Draft['status'], unset: readonly string[]): Draft {
+function settingsCondition(
+  type: ConditionType,
+  status: ConditionDraft['status'],
+  unset: readonly string[],
+): ConditionDraft {
   const message = `Applying dynamic settings to ${unset.join(', ')}. If this persists, check the events: kubectl describe.`;
   return { type, status, reason: R.applyingSettings, message };
 }
 
-function restarts(rollout: RolloutStep, unset: readonly string[]): readonly Draft[] {
+function restarts(rollout: RolloutStep, unset: readonly string[]): readonly ConditionDraft[] {
   if (rollout.kind === 'done') {
     const message = 'Every member runs the current spec.';
     return [
       unset.length > 0
-        ? settingsCondition(T.configApplied, 'False', unset)
-        : { type: T.configApplied, status: 'True', reason: R.allCurrent, message },
-      { type: T.pendingRestart, status: 'False', reason: R.allCurrent, message },
+        ? settingsCondition('ConfigApplied', 'False', unset)
+        : { type: 'ConfigApplied', status: 'True', reason: R.allCurrent, message },
+      { type: 'PendingRestart', status: 'False', reason: R.allCurrent, message },
     ];
   }
   const message = `Some members still need a restart. ${describeStep(rollout)}`;
   const reason = rollout.kind === 'wait' ? R.restartWaits : R.rollingRestart;
   return [
-    { type: T.configApplied, status: 'False', reason: R.rollingRestart, message },
-    { type: T.pendingRestart, status: 'True', reason, message },
+    { type: 'ConfigApplied', status: 'False', reason: R.rollingRestart, message },
+    { type: 'PendingRestart', status: 'True', reason, message },
   ];
 }

@@ -1,5 +1,7 @@
 /** Reports members whose agent refuses to start, and therefore cannot report that itself. Pure. */
-import { CONDITION_REASONS, type Condition, recordOf } from '@radondb/api';
+
+import { CONDITION_REASONS, recordOf } from '@radondb/api';
+import type { ConditionDraft } from '@radondb/api/status';
 import { objectKey } from '@radondb/kube/clusters';
 import { containerOf, isPodReady } from '../facts/pods.ts';
 import type { Observation } from '../observation.ts';
@@ -10,7 +12,7 @@ const EX_CONFIG = 78;
 export function failedAgentConditions(
   { objects, reports }: Pick<Observation, 'objects' | 'reports'>,
   pods: readonly { readonly name: string }[],
-): readonly Pick<Condition, 'type' | 'status' | 'reason' | 'message'>[] {
+): readonly ConditionDraft[] {
   const failures = pods.flatMap(({ name: member }) => {
     const status = objects.get(objectKey('Pod', member))?.['status'];
     // The last exit stays in the status after a successful start.

@@ -1,12 +1,13 @@
 /** Reports a cluster in which a REPLACE can make the replicas diverge. Pure. */
+
 import {
   type CompleteMysqlCluster,
-  type Condition,
   type MysqlClusterStatus,
   withDefaultConfig,
 } from '@radondb/api';
 import { isOn, valueIn } from '@radondb/api/my-cnf';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
+import type { ConditionDraft } from '@radondb/api/status';
+import { CONTROLLER_REASONS } from '../facts/reasons.ts';
 
 const SETTING = 'innodb_native_foreign_keys';
 
@@ -15,7 +16,7 @@ export function foreignKeyConditions(
   cluster: CompleteMysqlCluster | null,
   persisted: { readonly defaultsVersion: number } | null,
   { mysqlVersion, upgrade }: Pick<MysqlClusterStatus, 'mysqlVersion' | 'upgrade'>,
-): readonly Pick<Condition, 'type' | 'status' | 'reason' | 'message'>[] {
+): readonly ConditionDraft[] {
   if (cluster === null || persisted === null) return [];
   const { config, version } = cluster.spec.mysql;
   const value = valueIn(withDefaultConfig(config, persisted.defaultsVersion, version), SETTING);
@@ -27,7 +28,7 @@ export function foreignKeyConditions(
     : '';
   return [
     {
-      type: CONTROLLER_CONDITIONS.foreignKeysUnsafe,
+      type: 'ForeignKeysUnsafe',
       status: 'True',
       reason: CONTROLLER_REASONS.nativeForeignKeysOff,
       message:

@@ -2,28 +2,11 @@
  * The conditions that only the controller knows as a metric, read from the cache at each scrape.
  */
 
-import { SITE_CONDITIONS } from '@radondb/api/status';
+import { conditionTraits } from '@radondb/api/status';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../../sources.ts';
-import { CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
 import { storedStatus } from '../facts/stored-status.ts';
-import { STORAGE_CONDITIONS } from '../storage/reasons.ts';
-
-const TYPES: readonly string[] = [
-  ...Object.values(STORAGE_CONDITIONS),
-  T.autoscaling,
-  T.clockSkew,
-  T.maintenancePending,
-  T.outOfMemory,
-  T.primaryPlaced,
-  T.proxyReady,
-  T.resourcesRefused,
-  T.updateAvailable,
-  SITE_CONDITIONS.archiveReadable,
-  SITE_CONDITIONS.backupsMatch,
-  SITE_CONDITIONS.certificatesMatch,
-];
 
 export function registerConditionMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
   new Gauge({
@@ -36,7 +19,7 @@ export function registerConditionMetrics(registry: Registry, caches: Pick<Source
       for (const cluster of caches.of(MYSQL_CLUSTERS).store.values()) {
         const { namespace = '', name } = cluster.metadata;
         for (const { type, reason } of storedStatus({ cluster }).conditions ?? [])
-          if (TYPES.includes(type))
+          if (conditionTraits(type).metric)
             this.set({ namespace, cluster: name, mysql_cluster: name, condition: type, reason }, 1);
       }
     },

@@ -3,7 +3,7 @@ import type { FailoverStatus, MysqlClusterStatus } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { EVENT_REASONS } from '../actions.ts';
 import { containerOf } from '../facts/pods.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS } from '../facts/reasons.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
@@ -29,7 +29,7 @@ export function outOfMemory(seen: Seen): FeaturePlan {
     fields: { oomKills },
     conditions: [
       {
-        type: CONTROLLER_CONDITIONS.outOfMemory,
+        type: 'OutOfMemory',
         status: 'True',
         reason: CONTROLLER_REASONS.oomKilled,
         message: `${recent.map(describe).join('; ')}. Check that spec.ha.memoryGuard is on, or raise the memory limit.`,

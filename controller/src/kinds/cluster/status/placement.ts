@@ -1,7 +1,9 @@
 /** Reports voters that one node or one zone would take down together. Pure. */
-import { type Condition, recordOf } from '@radondb/api';
+
+import { recordOf } from '@radondb/api';
+import type { ConditionDraft } from '@radondb/api/status';
 import { objectKey } from '@radondb/kube/clusters';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS } from '../facts/reasons.ts';
 import type { Observation } from '../observation.ts';
 
 /** Fewer voters never survive the loss of one, which `Redundant` already says. */
@@ -10,19 +12,19 @@ const LEAST_VOTERS = 3;
 export function placementConditions(
   { objects, operator, zones }: Pick<Observation, 'objects' | 'operator' | 'zones'>,
   voters: readonly string[],
-): readonly Pick<Condition, 'type' | 'status' | 'reason' | 'message'>[] {
+): readonly ConditionDraft[] {
   if (voters.length < LEAST_VOTERS || operator.isSingleMachine === true) return [];
   const nodeOf = (voter: string): unknown =>
     recordOf(objects.get(objectKey('Pod', voter))?.['spec'])['nodeName'];
   return [
     ...crowded(voters, nodeOf).map(({ place, names }) => ({
-      type: CONTROLLER_CONDITIONS.sharedNode,
+      type: 'SharedNode' as const,
       status: 'True' as const,
       reason: CONTROLLER_REASONS.majorityOnOneNode,
       message: `${names} run on the node ${place}, so losing it would stop writes. Move a member to another node.`,
     })),
     ...crowded(voters, (voter) => zones?.get(voter)).map(({ place, names }) => ({
-      type: CONTROLLER_CONDITIONS.sharedZone,
+      type: 'SharedZone' as const,
       status: 'True' as const,
       reason: CONTROLLER_REASONS.majorityInOneZone,
       message: `${names} run in the zone ${place}, so losing it would stop writes. Spread the members over three zones.`,

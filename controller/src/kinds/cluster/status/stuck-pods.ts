@@ -3,9 +3,9 @@
  * which a dead node never does. Pure.
  */
 import { recordOf, textOf } from '@radondb/api';
-import type { ConditionDraft } from '@radondb/api/status';
+import type { ConditionDraft, ConditionType } from '@radondb/api/status';
 import type { KubeObject } from '@radondb/kube';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import type { Observation } from '../observation.ts';
 
 /** The deletion time of a pod is the end of its grace period, when a kubelet kills it. */
@@ -43,10 +43,10 @@ export function stuckPodConditions(
   ]
     .filter(Boolean)
     .join(' ');
-  const draft = (type: string, status: 'True' | 'False'): ConditionDraft => {
+  const draft = (type: ConditionType, status: 'True' | 'False'): ConditionDraft => {
     return { type, status, reason: R.nodeUnresponsive, message };
   };
-  const own = draft(CONTROLLER_CONDITIONS.podsStuck, 'True');
+  const own = draft('PodsStuck', 'True');
   // While members answer without a primary, Stalled has the more urgent advice.
   const isElecting = !isOpen && running.length > 0;
   if (isElecting || current.get('Stalled')?.status === 'True') return [own];

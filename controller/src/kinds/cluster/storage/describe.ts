@@ -5,17 +5,18 @@ import { EVENT_REASONS, type EventReason, type PlannedEvent } from '../actions.t
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import {
-  type Notice,
-  STORAGE_REASONS as R,
-  STORAGE_CONDITIONS,
-  type StorageReason,
-} from './reasons.ts';
+import { type Notice, STORAGE_REASONS as R, type StorageReason } from './reasons.ts';
 
 /** These reasons need no action, and so cause no warning. */
 const PROGRESS: readonly StorageReason[] = [R.expanding, R.fileSystem, R.waiting, R.replacing];
 
-type Notices = Readonly<Record<keyof typeof STORAGE_CONDITIONS, Notice | undefined>>;
+const TYPES = {
+  expanded: 'VolumesExpanded',
+  replaced: 'VolumesReplaced',
+  repaired: 'LostMembersReplaced',
+} as const;
+
+type Notices = Readonly<Record<keyof typeof TYPES, Notice | undefined>>;
 
 export function describeStorage(
   observation: Observation,
@@ -24,7 +25,7 @@ export function describeStorage(
 ): FeaturePlan {
   const conditions: ConditionDraft[] = [];
   const events = [...replacementEvents(observation, storage, notices.replaced)];
-  for (const [which, type] of Object.entries(STORAGE_CONDITIONS)) {
+  for (const [which, type] of Object.entries(TYPES)) {
     const notice = notices[which as keyof Notices];
     if (notice === undefined) continue;
     const { reason, message } = notice;

@@ -1,10 +1,3 @@
-/** Each of these conditions is False, and present only while there is something to report. */
-export const STORAGE_CONDITIONS = Object.freeze({
-  expanded: 'VolumesExpanded',
-  replaced: 'VolumesReplaced',
-  repaired: 'LostMembersReplaced',
-});
-
 export const STORAGE_REASONS = Object.freeze({
   // VolumesExpanded, from the most to the least urgent.
   notSupported: 'ExpansionNotSupported',

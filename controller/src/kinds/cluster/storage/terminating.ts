@@ -80,8 +80,8 @@ export function terminatingConditions(
   voters: readonly string[],
 ): readonly ConditionDraft[] {
   const { metadata, spec } = observation.cluster;
-  const stalled = (reason: string, message: string, ...more: string[]): ConditionDraft[] =>
-    ['Stalled', 'Reconciling', ...more].map((type) => {
+  const stalled = (reason: string, message: string, ...more: 'Ready'[]): ConditionDraft[] =>
+    (['Stalled', 'Reconciling', ...more] as const).map((type) => {
       return { type, status: type === 'Stalled' ? 'True' : 'False', reason, message };
     });
   if (observation.isNamespaceTerminating === true) {

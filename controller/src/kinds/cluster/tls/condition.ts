@@ -10,7 +10,7 @@ import type { ConditionDraft } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 import { isValidFor } from '../../../certificates/server-certificate.ts';
 import { servedCertificate } from '../../../certificates/server-step.ts';
-import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
@@ -41,7 +41,7 @@ function conditionsOf(
   if (tls === undefined && authority[STATE_KEYS.settings] === undefined && rotation === null)
     return [];
   const draftOf = (status: ConditionDraft['status'], reason: string, message: string) => [
-    { type: CONTROLLER_CONDITIONS.certificatesReady, status, reason, message },
+    { type: 'CertificatesReady', status, reason, message } as const,
   ];
   const served = servedCertificate(authority);
   const inUse =
@@ -85,7 +85,7 @@ function conditionsOf(
 /** A member with an expired certificate cannot answer. One that only restarts changes nothing. */
 function unconfirmed(observation: Observation, behind: readonly string[]): readonly string[] {
   const { reports } = observation;
-  const reason = storedReason(observation, CONTROLLER_CONDITIONS.certificatesReady);
+  const reason = storedReason(observation, 'CertificatesReady');
   const isKnown = reason === R.certificatesCurrent && [...reports.values()].some(Boolean);
   return isKnown ? [] : behind.filter((member) => reports.get(member) === null);
 }

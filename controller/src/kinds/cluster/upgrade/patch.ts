@@ -2,7 +2,7 @@
 import { type CompleteMysqlCluster, isSameImage, possibleMembers, seriesOf } from '@radondb/api';
 import type { MaintenanceStatus } from '@radondb/api/v1';
 import { EVENT_REASONS } from '../actions.ts';
-import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../facts/reasons.ts';
+import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { maintenanceGate } from '../maintenance/gate.ts';
@@ -63,7 +63,7 @@ export function updateStatus(
   const reason = isPending ? R.updatePending : R.newerPatch;
   const advice = failure || (isPending ? 'The update is pending.' : adviceFor(cluster, newest));
   const message = `The cluster runs MySQL ${older.join(' and ')}, and can lack the security fixes of ${version}. ${advice}`;
-  const isNews = !isPending && storedReason(observation, T.updateAvailable) !== reason;
+  const isNews = !isPending && storedReason(observation, 'UpdateAvailable') !== reason;
   const event = {
     type: 'Warning',
     reason: EVENT_REASONS.updateAvailable,
@@ -71,7 +71,7 @@ export function updateStatus(
   } as const;
   return {
     fields,
-    conditions: [{ type: T.updateAvailable, status: 'True', reason, message }],
+    conditions: [{ type: 'UpdateAvailable', status: 'True', reason, message }],
     events: isNews ? [{ ...event, note: message }] : [],
   };
 }
