@@ -1,15 +1,7 @@
 /** The agent's configuration: a JSON file, or derived from a ConfigMap and the pod's fields. */
 
 import type { BackupConfig } from '@radondb/api';
-import type {
-  AutoscaleSettings,
-  BinlogRetention,
-  ElectionSettings,
-  HaSettings,
-  SiteSettings,
-  WantedMember,
-} from '@radondb/api/agent-protocol';
-import type { LogSettings } from '@radondb/api/logs';
+import type { HaSettings, SiteSettings, WantedMember } from '@radondb/api/agent-protocol';
 import type { ComparedSettings } from '@radondb/api/my-cnf';
 import type { PauseLimits } from '../core/pause.ts';
 import type { NodeDisk } from './node-disk.ts';
@@ -58,7 +50,10 @@ export const HA_TIMES: HaTimes = Object.freeze({
   drainDeadlineMs: 10_000,
 });
 
-export interface AgentConfig {
+/** They change while the agent runs, so read them each time. */
+type LiveSettings = { readonly [Name in keyof HaSettings]?: HaSettings[Name] | undefined };
+
+export interface AgentConfig extends LiveSettings {
   readonly clusterId: string;
   readonly clusterName: string;
   readonly member: string;
@@ -84,10 +79,6 @@ export interface AgentConfig {
   };
   /** PEM files: the operator's CA, and this member's certificate and key. See also `mysqlTlsPaths`. */
   readonly tls: { readonly caFile: string; readonly certFile: string; readonly keyFile: string };
-  /** mysqld rejects unencrypted logins. It changes while the agent runs. */
-  readonly requireTls?: boolean | undefined;
-  /** `spec.readOnly`, which the cluster log may not have yet. It changes while the agent runs. */
-  readonly readOnly?: boolean | undefined;
   readonly mysqld: {
     readonly command: CommandSpec;
     /** Needed at every start of this installation, such as --lc-messages-dir. */
@@ -103,27 +94,8 @@ export interface AgentConfig {
   /** Only in a pod: where the application's Secret is mounted. */
   readonly applicationFolder?: string;
   readonly failover: HaSettings['failover'];
-  /** A replica with more lag than this gets no reads. @default no limit */
-  readonly maxLagMs?: number;
-  /** Absent: writes are never throttled. */
-  readonly flowControl?: { readonly maxCatchUpMs: number } | undefined;
   /** Whether a MysqlDatabase without a collation is created with `collation_server`. */
   readonly inheritsCollation?: boolean;
-  /** `spec.ha.endBlockingSessions`. It changes while the agent runs. */
-  readonly endBlockingSessions?: 'all' | 'voters' | undefined;
-  /** `spec.ha.readFallback`, unless it is `none`. It changes while the agent runs. */
-  readonly readFallback?: 'primary' | 'replica' | undefined;
-  /** `spec.ha.warmReplicas`. It changes while the agent runs. */
-  readonly warmReplicas?: boolean | undefined;
-  /** `spec.ha.waitForDDL`. It changes while the agent runs. */
-  readonly waitForDDL?: boolean | undefined;
-  /** `spec.ha.memoryGuard`. It changes while the agent runs. */
-  readonly memoryGuard?: boolean | undefined;
-  /** `spec.monitoring.history` is false. It changes while the agent runs. */
-  readonly noHistory?: boolean | undefined;
-  /** `spec.binlog.endpoint`. It changes while the agent runs. */
-  readonly binlogEndpoint?: boolean | undefined;
-  readonly singleConsumerAccounts?: readonly string[] | undefined;
   /** The container's memory limit. Absent if it has none, and in a local cluster. */
   readonly memoryLimitBytes?: number | undefined;
   /** Absent unless the volume is on the disk of a Kubernetes node. */
@@ -141,15 +113,6 @@ export interface AgentConfig {
   readonly classicHashing?: boolean;
   /** Absent in a pod that was created before the cluster had `spec.sites`. */
   readonly link?: LinkConfig;
-  /** Absent: binlogs are never purged. */
-  readonly binlogRetention?: BinlogRetention | undefined;
-  /** The size limit of `evidence/`. Absent: nothing is removed from it. */
-  readonly maxEvidenceBytes?: number | undefined;
-  /** It changes while the agent runs. Absent: the default log settings. */
-  readonly logs?: LogSettings | undefined;
-  /** Both change while the agent runs. */
-  readonly election?: ElectionSettings | undefined;
-  readonly autoscale?: AutoscaleSettings | undefined;
   readonly times: HaTimes;
   /** Resolves when the settings that need no restart change, or when the signal aborts. */
   readonly nextChange?: (signal: AbortSignal) => Promise<void>;

@@ -12,6 +12,7 @@ import {
   versionedDefaults,
   withoutRefusedLater,
 } from '@radondb/api';
+import { haSettingsIn } from '@radondb/api/agent-protocol';
 import { valueIn } from '@radondb/api/my-cnf';
 import { type AgentConfig, HA_TIMES, type LinkConfig, type PeerConfig } from './agent-config.ts';
 import type { ContainerLimits } from './container-limits.ts';
@@ -82,10 +83,8 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodEnvironment): A
     },
     credentialsFile: place.internalFolder,
     applicationFolder: place.credentialsFolder,
+    ...haSettingsIn(cluster),
     failover: cluster.failover,
-    ...(cluster.maxLagMs === undefined ? {} : { maxLagMs: cluster.maxLagMs }),
-    ...(cluster.flowControl && { flowControl: cluster.flowControl }),
-    ...(cluster.requireTls && { requireTls: true }),
     ...(cluster.backup && { backup: cluster.backup }),
     ...(place.limits?.memoryBytes && { memoryLimitBytes: place.limits.memoryBytes }),
     ...(cluster.sites && { sites: cluster.sites }),

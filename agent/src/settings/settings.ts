@@ -4,7 +4,9 @@ import { EventEmitter, once } from 'node:events';
 import { type ClusterConfig, checkConfig, type Finding, type MemberReport } from '@radondb/api';
 import {
   type ConfigureRequest,
+  HA_SETTING_NAMES,
   type HaSettings,
+  haSettingsIn,
   type LoginReport,
   loginRefusalOf,
   type SiteSettings,
@@ -73,37 +75,13 @@ export class Settings {
   #isPartlyApplied = false;
 
   constructor(deps: SettingsDeps) {
-    const { mysql, dynamicRevision, failover, maxLagMs, flowControl, nodeReservePercent } =
-      deps.cluster;
-    const { binlogRetention, logs, election, autoscale, singleConsumerAccounts } = deps.cluster;
+    const { mysql, dynamicRevision } = deps.cluster;
     this.#deps = deps;
     this.#sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
     this.#revision = dynamicRevision;
     this.#onlineRevision = deps.cluster.online?.dynamicRevision;
-    this.#ha = {
-      failover,
-      ...(maxLagMs === undefined ? {} : { maxLagMs }),
-      ...(flowControl && { flowControl }),
-      ...(binlogRetention && { binlogRetention }),
-      ...(deps.cluster.maxEvidenceBytes && { maxEvidenceBytes: deps.cluster.maxEvidenceBytes }),
-      ...(nodeReservePercent && { nodeReservePercent }),
-      ...(logs && { logs }),
-      ...(election && { election }),
-      ...(autoscale && { autoscale }),
-      ...(deps.cluster.requireTls && { requireTls: true }),
-      ...(deps.cluster.readOnly && { readOnly: true }),
-      ...(deps.cluster.readFallback && { readFallback: deps.cluster.readFallback }),
-      ...(deps.cluster.warmReplicas && { warmReplicas: true }),
-      ...(deps.cluster.waitForDDL && { waitForDDL: true }),
-      ...(deps.cluster.memoryGuard && { memoryGuard: true }),
-      ...(deps.cluster.noHistory && { noHistory: true }),
-      ...(deps.cluster.binlogEndpoint && { binlogEndpoint: true }),
-      ...(deps.cluster.endBlockingSessions && {
-        endBlockingSessions: deps.cluster.endBlockingSessions,
-      }),
-      ...(singleConsumerAccounts && { singleConsumerAccounts }),
-    };
+    this.#ha = haSettingsIn(deps.cluster);
   }
 
   /** To be called whenever mysqld is seen to be up. */
@@ -264,30 +242,14 @@ export class Settings {
  * Adds getters for the live settings. It modifies `config`, because a copy would freeze `peers`.
  */
 export function withSettings(config: AgentConfig, settings: Settings): AgentConfig {
+  for (const name of HA_SETTING_NAMES)
+    Object.defineProperty(config, name, { enumerable: true, get: () => settings.ha[name] });
   return Object.defineProperties(config, {
     comparedSettings: { get: () => settings.compared },
-    failover: { enumerable: true, get: () => settings.ha.failover },
-    maxLagMs: { enumerable: true, get: () => settings.ha.maxLagMs },
-    flowControl: { enumerable: true, get: () => settings.ha.flowControl },
-    warmReplicas: { enumerable: true, get: () => settings.ha.warmReplicas },
-    waitForDDL: { enumerable: true, get: () => settings.ha.waitForDDL },
-    memoryGuard: { enumerable: true, get: () => settings.ha.memoryGuard },
-    noHistory: { enumerable: true, get: () => settings.ha.noHistory },
-    readFallback: { enumerable: true, get: () => settings.ha.readFallback },
-    binlogEndpoint: { enumerable: true, get: () => settings.ha.binlogEndpoint },
-    singleConsumerAccounts: { enumerable: true, get: () => settings.ha.singleConsumerAccounts },
-    binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
-    maxEvidenceBytes: { enumerable: true, get: () => settings.ha.maxEvidenceBytes },
     reservedPercent: {
       enumerable: true,
       get: () => reservedPercentOf(config.nodeDisk, settings.ha.nodeReservePercent),
     },
-    endBlockingSessions: { enumerable: true, get: () => settings.ha.endBlockingSessions },
-    requireTls: { enumerable: true, get: () => settings.ha.requireTls },
-    readOnly: { enumerable: true, get: () => settings.ha.readOnly },
-    logs: { enumerable: true, get: () => settings.ha.logs },
-    election: { enumerable: true, get: () => settings.ha.election },
-    autoscale: { enumerable: true, get: () => settings.ha.autoscale },
     nextChange: { value: (signal: AbortSignal) => settings.nextChange(signal) },
     sites: { enumerable: true, get: () => settings.sites },
   });

@@ -4,13 +4,10 @@
  */
 
 import { Type } from 'typebox';
-import { binlogRetentionSchema } from './agent-protocol/binlog-retention.ts';
-import type { HaSettings } from './agent-protocol/configure.ts';
-import { autoscaleSettingsSchema, electionSettingsSchema } from './agent-protocol/roles.ts';
+import { type HaSettings, haSettingsSchema } from './agent-protocol/configure.ts';
 import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
 import { type BackupConfig, backupConfigSchema } from './backup-config.ts';
 import { type Home, homeSchema, type Separation, separationSchema } from './copies.ts';
-import { logSettingsSchema } from './logs/settings.ts';
 import { makeParser } from './schema/checker.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
 import { type ConfigValue, configSchema, MYSQL_VERSIONS } from './v1/values.ts';
@@ -218,31 +215,11 @@ const clusterConfigSchema = Type.Object({
     api: portSchema,
     metrics: portSchema,
   }),
-  failover: Type.Object({
-    enabled: Type.Boolean(),
-    delayMs: Type.Integer({ minimum: 0, 'x-radondb-message': 'must be 0 or more' }),
-    immediateOnCrash: Type.Optional(Type.Boolean()),
-    onSlowDisk: Type.Optional(Type.Boolean()),
-  }),
-  durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
+  ...haSettingsSchema.properties,
+  // The files of earlier operators lack maxLagMs. Neither of these two may be 0.
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
-  requireTls: Type.Optional(Type.Boolean()),
-  readOnly: Type.Optional(Type.Boolean()),
-  readFallback: Type.Optional(Type.Enum(['primary', 'replica'])),
-  warmReplicas: Type.Optional(Type.Boolean()),
-  waitForDDL: Type.Optional(Type.Boolean()),
-  memoryGuard: Type.Optional(Type.Boolean()),
-  noHistory: Type.Optional(Type.Boolean()),
-  logs: Type.Optional(logSettingsSchema),
-  binlogRetention: Type.Optional(binlogRetentionSchema),
-  maxEvidenceBytes: Type.Optional(Type.Integer({ minimum: 0 })),
-  nodeReservePercent: Type.Optional(Type.Integer({ minimum: 0 })),
-  endBlockingSessions: Type.Optional(Type.Enum(['all', 'voters'])),
-  binlogEndpoint: Type.Optional(Type.Boolean()),
-  singleConsumerAccounts: Type.Optional(Type.Array(Type.String())),
-  election: Type.Optional(electionSettingsSchema),
-  autoscale: Type.Optional(autoscaleSettingsSchema),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
+  durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
   sites: Type.Optional(siteSettingsSchema),
   migrates: Type.Optional(Type.Boolean()),
   classicHashing: Type.Optional(Type.Boolean()),

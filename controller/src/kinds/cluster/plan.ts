@@ -14,6 +14,7 @@ import {
   validateMysqlCluster,
   withoutRefusedLater,
 } from '@radondb/api';
+import { haSettingsIn } from '@radondb/api/agent-protocol';
 import { isMigrating } from '@radondb/api/status';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
@@ -263,7 +264,7 @@ function planWork(
   const fit = judgeFit(observation, cluster.spec, namesOf(persisted).voters);
   const declared = modelOf({ cluster, persisted, secrets: secrets.digests, operator });
   const view = viewOf(observation, persisted);
-  const ddl = declared.waitForDDL ? ddlOfVoters(view) : null;
+  const ddl = declared.ha.waitForDDL ? ddlOfVoters(view) : null;
   const sized = {
     ...declared,
     classicHashing: declared.classicHashing && mayLoadHashing(observation, persisted),
@@ -272,8 +273,13 @@ function planWork(
     ...secrets.recorded,
     lacksReadsLabel: lacksReadsLabel(observation),
     storage: { ...declared.storage, size: fit.claimSize },
-    election: electionSettings(observation, roles, namesOf(persisted).voters),
-    autoscale: autoscaleSettings(observation, cluster),
+    ha: {
+      ...declared.ha,
+      ...haSettingsIn({
+        election: electionSettings(observation, roles, namesOf(persisted).voters),
+        autoscale: autoscaleSettings(observation, cluster),
+      }),
+    },
   };
   const snapshots = planSnapshotClaims(observation, sized);
   const model = { ...sized, fromSnapshot: snapshots.members };
@@ -303,7 +309,7 @@ function planWork(
     { observation, persisted, objects, pods: gated.pods, model },
     upgrade,
   );
-  const next = model.waitForDDL ? afterDdl(step, view) : step;
+  const next = model.ha.waitForDDL ? afterDdl(step, view) : step;
   // The budget of a held upgrade would block its own restarts, and no eviction competes with them.
   const allowed = upgrade.forbidsEvictions ? next : withinBudget(observation, next, due);
   const rollout =

@@ -10,8 +10,11 @@ import { autoscaleSettingsSchema, electionSettingsSchema } from './roles.ts';
 /** Who serves reads when all replicas lag. */
 export type ReadFallback = 'primary' | 'replica';
 
-/** The cluster-wide settings that agents apply without a restart. */
-const haSettingsSchema = Type.Object({
+/**
+ * The cluster-wide settings that agents apply without a restart. This is their only list. The
+ * ConfigMap, the revisions and the agent's live configuration follow from it.
+ */
+export const haSettingsSchema = Type.Object({
   failover: Type.Object({
     enabled: flag,
     delayMs: count,
@@ -22,12 +25,10 @@ const haSettingsSchema = Type.Object({
   }),
   /** A replica with more lag serves no reads. */
   maxLagMs: count,
+  /** Absent: writes are never throttled. */
+  flowControl: Type.Optional(Type.Object({ maxCatchUpMs: count })),
   /** Absent: `none`. */
   readFallback: Type.Optional(Type.Enum(['primary', 'replica'])),
-  /** Absent: clients may connect without TLS. */
-  requireTls: Type.Optional(flag),
-  /** A primary that opens stays read-only, even if the cluster log does not say so yet. */
-  readOnly: Type.Optional(flag),
   /** Absent: replicas do not warm their buffer pools. */
   warmReplicas: Type.Optional(flag),
   /** Absent: a switchover or a shutdown may interrupt DDL. */
@@ -38,6 +39,10 @@ const haSettingsSchema = Type.Object({
   noHistory: Type.Optional(flag),
   /** Absent: the default log settings. */
   logs: Type.Optional(logSettingsSchema),
+  /** Absent: clients may connect without TLS. */
+  requireTls: Type.Optional(flag),
+  /** A primary that opens stays read-only, even if the cluster log does not say so yet. */
+  readOnly: Type.Optional(flag),
   /** Absent: binlogs are never purged. */
   binlogRetention: Type.Optional(binlogRetentionSchema),
   /** The size limit of `evidence/`. Absent: nothing is removed from it. */
@@ -53,10 +58,19 @@ const haSettingsSchema = Type.Object({
   election: Type.Optional(electionSettingsSchema),
   /** Absent: the readers are not scaled by load. */
   autoscale: Type.Optional(autoscaleSettingsSchema),
-  /** Absent: writes are never throttled. */
-  flowControl: Type.Optional(Type.Object({ maxCatchUpMs: count })),
 });
 export type HaSettings = Infer<typeof haSettingsSchema>;
+
+export const HA_SETTING_NAMES = Object.keys(haSettingsSchema.properties) as (keyof HaSettings)[];
+
+/** The settings among the fields of `source`. One that is off is absent, and so in no digest. */
+export function haSettingsIn(
+  source: { readonly [Name in keyof HaSettings]?: unknown },
+): Partial<HaSettings> {
+  return Object.fromEntries(
+    HA_SETTING_NAMES.filter((name) => source[name]).map((name) => [name, source[name]]),
+  );
+}
 
 /** `POST /v1/configure`: all settings that an agent and its mysqld apply without a restart. */
 const configureRequestSchema = Type.Object({

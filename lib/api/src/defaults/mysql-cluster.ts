@@ -7,7 +7,6 @@ import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import type { InitSqlSpec } from '../v1/init-sql.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
 import type { LogsSpec } from '../v1/logs.ts';
-import type { ReplaceLostMembers } from '../v1/lost-members.ts';
 import type { Maintenance } from '../v1/maintenance.ts';
 import type { MigrationSpec } from '../v1/migration.ts';
 import type { MonitoringSpec } from '../v1/monitoring.ts';
@@ -26,6 +25,8 @@ import type { ConfigValue } from '../v1/values.ts';
 import type { Verify } from '../v1/verify.ts';
 
 type Texts = Readonly<Record<string, string>>;
+type Ha = NonNullable<MysqlClusterSpec['ha']>;
+type With<Part, Key extends keyof Part> = Readonly<Part & Required<Pick<Part, Key>>>;
 
 interface CompleteResources {
   readonly requests: NonNullable<Resources['requests']>;
@@ -64,25 +65,9 @@ export interface CompleteMysqlClusterSpec {
   };
   /** Its defaults depend on the cluster's age; see versions.ts. */
   readonly binlog?: BinlogSpec;
-  readonly ha: {
-    readonly failover: {
-      readonly enabled: boolean;
-      readonly delay: string;
-      readonly immediateOnCrash?: boolean;
-      readonly onSlowDisk?: boolean;
-    };
-    /** The defaults of the optional fields depend on the cluster's age; see versions.ts. */
-    readonly durability?: 'standard' | 'strict';
-    readonly endBlockingSessions?: 'all' | 'voters' | 'none';
-    readonly flowControl?: { readonly enabled?: boolean; readonly maxCatchUp?: string };
-    readonly readFallback?: 'primary' | 'replica' | 'none';
-    readonly warmReplicas?: boolean;
-    readonly waitForDDL?: boolean;
-    readonly memoryGuard?: boolean;
-    readonly maxLag: string;
-    readonly quorumLossPolicy: 'block' | 'degrade';
-    readonly quorumLossTimeout: string;
-    readonly replaceLostMembers?: ReplaceLostMembers;
+  /** The defaults of the optional fields depend on the cluster's age; see versions.ts. */
+  readonly ha: With<Ha, 'maxLag' | 'quorumLossPolicy' | 'quorumLossTimeout'> & {
+    readonly failover: With<NonNullable<Ha['failover']>, 'enabled' | 'delay'>;
   };
   readonly accounts: {
     readonly namespaces: {
@@ -207,20 +192,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       resources: { ...mysql.resources, ...spec.mysql?.resources },
     },
     storage: { ...storage, ...spec.storage },
-    ha: {
-      failover: { ...ha.failover, ...spec.ha?.failover },
-      ...(spec.ha?.durability && { durability: spec.ha.durability }),
-      ...(spec.ha?.endBlockingSessions && { endBlockingSessions: spec.ha.endBlockingSessions }),
-      ...(spec.ha?.flowControl && { flowControl: spec.ha.flowControl }),
-      ...(spec.ha?.readFallback && { readFallback: spec.ha.readFallback }),
-      ...(spec.ha?.warmReplicas !== undefined && { warmReplicas: spec.ha.warmReplicas }),
-      ...(spec.ha?.waitForDDL !== undefined && { waitForDDL: spec.ha.waitForDDL }),
-      ...(spec.ha?.memoryGuard !== undefined && { memoryGuard: spec.ha.memoryGuard }),
-      maxLag: spec.ha?.maxLag ?? ha.maxLag,
-      quorumLossPolicy: spec.ha?.quorumLossPolicy ?? ha.quorumLossPolicy,
-      quorumLossTimeout: spec.ha?.quorumLossTimeout ?? ha.quorumLossTimeout,
-      ...(spec.ha?.replaceLostMembers && { replaceLostMembers: spec.ha.replaceLostMembers }),
-    },
+    ha: { ...ha, ...spec.ha, failover: { ...ha.failover, ...spec.ha?.failover } },
     accounts: {
       ...spec.accounts,
       namespaces: { ...accounts.namespaces, ...spec.accounts?.namespaces },

@@ -93,6 +93,7 @@ const FIRST: VersionedDefaults = {
 };
 
 const SECOND: VersionedDefaults = {
+  ...FIRST,
   config: {
     // The check protects statement-based replication only, and binlog_format is always ROW.
     log_bin_trust_function_creators: 'ON',
@@ -100,29 +101,9 @@ const SECOND: VersionedDefaults = {
     sql_mode:
       'ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO',
   },
-  nativeForeignKeys: false,
-  pinsCharacterSet: false,
-  classicHashing: false,
-  durability: 'standard',
-  endBlockingSessions: 'none',
   flowControl: true,
-  readFallback: 'none',
-  warmReplicas: false,
-  waitForDDL: false,
-  immediateOnCrash: false,
-  onSlowDisk: false,
-  memoryGuard: false,
-  threadsFollowRequest: false,
-  staleReads: true,
   openNetworkPolicy: false,
   platformDefaults: true,
-  plansForWorkers: false,
-  inheritsCollation: false,
-  tcpKeepalive: false,
-  exporterImage: FIRST.exporterImage,
-  maxEvidencePercent: 0,
-  nodeReservePercent: 0,
-  proxyTimings: false,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
 

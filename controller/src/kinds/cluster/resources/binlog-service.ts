@@ -7,7 +7,7 @@ import { clientService } from './service.ts';
  * The pods do not declare its port, so that enabling the endpoint leaves their template as it is.
  */
 export function binlogService(model: ClusterModel): readonly DesiredObject[] {
-  if (model.binlogEndpoint !== true) return [];
+  if (model.ha.binlogEndpoint !== true) return [];
   return [
     clientService(model, {
       service: 'binlog',

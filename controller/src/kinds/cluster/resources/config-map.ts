@@ -45,7 +45,7 @@ export function configMap(model: ClusterModel): DesiredObject {
 export function clusterConfig(model: ClusterModel): ClusterConfig {
   const { revision, online } = configureRequest(model);
   return {
-    ...withoutRevisions(model),
+    ...withoutRevisions(model, model.ha),
     dynamicRevision: revision,
     restartRevision: contentDigest(restartConfig(model, splitConfigAsOldAgent)),
     online: {
@@ -55,9 +55,10 @@ export function clusterConfig(model: ClusterModel): ClusterConfig {
   };
 }
 
-function withoutRevisions(
+function withoutRevisions<Ha extends Partial<HaSettings>>(
   model: ClusterModel,
-): Omit<ClusterConfig, 'restartRevision' | 'dynamicRevision' | 'online'> {
+  ha: Ha,
+): Ha & Omit<ClusterConfig, keyof HaSettings | 'restartRevision' | 'dynamicRevision' | 'online'> {
   const { readers, home, serviceAccountUid, separation } = model;
   const replaces = separation?.replaces && separation.formerIds[0];
   return {
@@ -77,7 +78,7 @@ function withoutRevisions(
       ? {}
       : { readers: { members: readers.members, memoryBytes: memoryOf(model, readers.resources) } }),
     ports: MEMBER_PORTS,
-    ...haSettings(model),
+    ...ha,
     durability: model.durability,
     ...(model.backup && {
       backup: { ...backupConfigOf(model.backup, model.namespace), ...(replaces && { replaces }) },
@@ -106,38 +107,9 @@ function memoryOf(model: ClusterModel, resources: ContainerResources): number | 
   return bytes === null ? null : Math.floor(bytes);
 }
 
-/**
- * Settings that agents apply without a restart. They must also reach a cluster that has no primary,
- * where a rollout would wait.
- */
-function haSettings(model: ClusterModel): HaSettings {
-  const { failover, maxLagMs, flowControl, binlogRetention, logs, election, autoscale } = model;
-  return {
-    failover,
-    maxLagMs,
-    ...(flowControl && { flowControl }),
-    ...(model.readFallback !== 'none' && { readFallback: model.readFallback }),
-    ...(model.warmReplicas && { warmReplicas: true }),
-    ...(model.waitForDDL && { waitForDDL: true }),
-    ...(model.memoryGuard && { memoryGuard: true }),
-    ...(model.noHistory && { noHistory: true }),
-    ...(logs && { logs }),
-    ...(model.requireTls && { requireTls: true }),
-    ...(model.readOnly && { readOnly: true }),
-    ...(binlogRetention && { binlogRetention }),
-    ...(model.maxEvidenceBytes > 0 && { maxEvidenceBytes: model.maxEvidenceBytes }),
-    ...(model.nodeReservePercent > 0 && { nodeReservePercent: model.nodeReservePercent }),
-    ...(model.endBlockingSessions !== 'none' && { endBlockingSessions: model.endBlockingSessions }),
-    ...(model.binlogEndpoint && { binlogEndpoint: true }),
-    ...(model.singleConsumerAccounts && { singleConsumerAccounts: model.singleConsumerAccounts }),
-    ...(election && { election }),
-    ...(autoscale && { autoscale }),
-  };
-}
-
 /** The settings that a member applies without a restart, for agents of any version. */
 export function configureRequest(model: ClusterModel): Required<ConfigureRequest> {
-  const ha = haSettings(model);
+  const { ha } = model;
   const partOf = (split: typeof splitConfig) => {
     const config = split(model.mysql.config).dynamic;
     return { revision: contentDigest({ config, ha }), config };
@@ -159,31 +131,12 @@ export function restartConfig(model: ClusterModel, split: typeof splitConfig): u
     separation: _separation,
     members: _m,
     readers: _r,
-    failover: _f,
-    maxLagMs: _l,
-    flowControl: _w,
-    warmReplicas: _warm,
-    waitForDDL: _ddl,
-    memoryGuard: _guard,
-    noHistory: _history,
-    readFallback: _fallback,
-    logs: _g,
-    requireTls: _t,
-    readOnly: _readOnly,
-    binlogRetention: _p,
-    maxEvidenceBytes: _evidence,
-    nodeReservePercent: _reserve,
-    endBlockingSessions: _blocking,
-    binlogEndpoint: _endpoint,
-    singleConsumerAccounts: _single,
-    election: _e,
-    autoscale: _a,
     sites: _s,
     migrates: _migrates,
     cpuRequests: _cpu,
     fromSnapshot: _fromSnapshot,
     mysql,
     ...rest
-  } = withoutRevisions(model);
+  } = withoutRevisions(model, {});
   return { ...rest, mysql: { ...mysql, config: split(mysql.config).restart } };
 }

@@ -1,21 +1,19 @@
 import { createHash } from 'node:crypto';
 import {
-  binlogRetentionOf,
   type ClusterConfigMember,
   type ClusterRecovery,
   type CompleteMysqlCluster,
   FIRST_READER_ID,
   memberNames,
   membersServiceName,
-  parseDurationMs,
   readerNames,
-  readQuantity,
   versionedDefaults,
   withDefaultConfig,
 } from '@radondb/api';
-import { logSettingsOf, withSlowLog } from '@radondb/api/logs';
+import { withSlowLog } from '@radondb/api/logs';
 import { withoutOperatorValues } from '@radondb/api/my-cnf';
 import { scratchOf } from '@radondb/kube/clusters';
+import { haSettingsOf } from './ha-settings.ts';
 import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 
@@ -71,6 +69,7 @@ export function modelOf(options: {
   const { readers, isHalted = false, ...decided } = persisted;
   const isStopped = spec.replicas === 0 || isHalted;
   const scratch = scratchOf(metadata);
+  const defaults = versionedDefaults(persisted.defaultsVersion);
   return {
     name: metadata.name,
     namespace: metadata.namespace ?? 'default',
@@ -86,8 +85,7 @@ export function modelOf(options: {
         version,
       ),
     },
-    classicHashing:
-      spec.mysql.classicHashing ?? versionedDefaults(persisted.defaultsVersion).classicHashing,
+    classicHashing: spec.mysql.classicHashing ?? defaults.classicHashing,
     resources: resourcesOf(resources),
     readers:
       readers === null
@@ -102,24 +100,8 @@ export function modelOf(options: {
       className: spec.storage.storageClassName ?? null,
       reclaimPolicy: spec.storage.reclaimPolicy,
     },
-    failover: failoverOf(spec.ha, persisted.defaultsVersion),
-    ...haChoicesOf(spec.ha, persisted.defaultsVersion),
-    logs: logSettingsOf(config, spec.logs),
-    requireTls: spec.tls?.mode === 'required',
-    readOnly: spec.readOnly === true,
-    maxLagMs: parseDurationMs(spec.ha.maxLag),
-    flowControl: flowControlOf(spec.ha, persisted.defaultsVersion),
-    binlogRetention: binlogRetentionOf(spec, persisted.defaultsVersion),
-    maxEvidenceBytes: Math.floor(
-      ((readQuantity(spec.storage.size) ?? 0) *
-        versionedDefaults(persisted.defaultsVersion).maxEvidencePercent) /
-        100,
-    ),
-    nodeReservePercent:
-      spec.storage.nodeReservePercent ??
-      versionedDefaults(persisted.defaultsVersion).nodeReservePercent,
-    binlogEndpoint: spec.binlog?.endpoint === true,
-    singleConsumerAccounts: spec.binlog?.singleConsumerAccounts,
+    ha: haSettingsOf(spec, persisted.defaultsVersion),
+    durability: spec.ha.durability ?? defaults.durability,
     routing: spec.routing,
     networkPolicy: spec.networkPolicy,
     initSql: spec.initSql,
@@ -127,51 +109,12 @@ export function modelOf(options: {
     ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites, extraNames: spec.tls?.extraNames }),
     ...(spec.monitoring?.exporter?.enabled === true && { exporter: spec.monitoring.exporter }),
-    ...(spec.monitoring?.history === false && { noHistory: true }),
     ...(scratch !== null && scratch.drill === undefined && { restoresTablesOf: scratch.origin }),
     pod: spec.pod,
     restart: metadata.annotations?.[RESTART_ANNOTATION] ?? '',
     operator: { agentImage: operator.agentImage, namespace: operator.namespace },
     secrets,
   };
-}
-
-function haChoicesOf(ha: CompleteMysqlCluster['spec']['ha'], defaultsVersion: number) {
-  const defaults = versionedDefaults(defaultsVersion);
-  return {
-    durability: ha.durability ?? defaults.durability,
-    endBlockingSessions: ha.endBlockingSessions ?? defaults.endBlockingSessions,
-    warmReplicas: ha.warmReplicas ?? defaults.warmReplicas,
-    waitForDDL: ha.waitForDDL ?? defaults.waitForDDL,
-    memoryGuard: ha.memoryGuard ?? defaults.memoryGuard,
-    readFallback: ha.readFallback ?? defaults.readFallback,
-  };
-}
-
-function failoverOf(
-  { failover }: CompleteMysqlCluster['spec']['ha'],
-  defaultsVersion: number,
-): ClusterModel['failover'] {
-  const defaults = versionedDefaults(defaultsVersion);
-  const {
-    enabled,
-    immediateOnCrash = defaults.immediateOnCrash,
-    onSlowDisk = defaults.onSlowDisk,
-  } = failover;
-  return {
-    enabled,
-    delayMs: parseDurationMs(failover.delay),
-    ...(immediateOnCrash && { immediateOnCrash }),
-    ...(onSlowDisk && { onSlowDisk }),
-  };
-}
-
-function flowControlOf(
-  { flowControl }: CompleteMysqlCluster['spec']['ha'],
-  defaultsVersion: number,
-): ClusterModel['flowControl'] {
-  const enabled = flowControl?.enabled ?? versionedDefaults(defaultsVersion).flowControl;
-  return enabled ? { maxCatchUpMs: parseDurationMs(flowControl?.maxCatchUp ?? '1s') } : null;
 }
 
 interface ClusterIdentity {

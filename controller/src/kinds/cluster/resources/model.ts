@@ -10,13 +10,7 @@ import type {
   Home,
   Separation,
 } from '@radondb/api';
-import type {
-  AutoscaleSettings,
-  BinlogRetention,
-  ElectionSettings,
-  HaSettings,
-} from '@radondb/api/agent-protocol';
-import type { LogSettings } from '@radondb/api/logs';
+import type { HaSettings } from '@radondb/api/agent-protocol';
 import type { ClusterBackupSpec, ExporterSpec, Sites } from '@radondb/api/v1';
 import type { ObjectToWrite, Resource } from '@radondb/kube';
 
@@ -78,36 +72,14 @@ export interface ClusterModel {
     readonly className: string | null;
     readonly reclaimPolicy: 'Retain' | 'Delete';
   };
-  readonly failover: HaSettings['failover'];
+  readonly ha: HaSettings;
   readonly durability: 'standard' | 'strict';
-  readonly maxLagMs: number;
-  /** Absent: the default log settings. */
-  readonly logs?: LogSettings | undefined;
-  readonly requireTls?: boolean;
-  readonly readOnly?: boolean;
-  /** Null: writes are never throttled. */
-  readonly flowControl: { readonly maxCatchUpMs: number } | null;
-  readonly warmReplicas: boolean;
-  readonly waitForDDL: boolean;
-  readonly memoryGuard: boolean;
-  readonly noHistory?: boolean;
   /** The voters' PodDisruptionBudget allows no disruption for now. */
   readonly forbidsEvictions?: boolean;
-  readonly readFallback: 'primary' | 'replica' | 'none';
   /** An agent does not maintain the label `radondb.com/reads` yet. */
   readonly lacksReadsLabel?: boolean;
   /** A policy or a user has changed a standard label of a member's pod. */
   readonly hasRelabeledPod?: boolean;
-  /** Null: binlogs are never purged. */
-  readonly binlogRetention: BinlogRetention | null;
-  /** 0 means no limit. */
-  readonly maxEvidenceBytes: number;
-  readonly nodeReservePercent: number;
-  readonly endBlockingSessions: 'all' | 'voters' | 'none';
-  readonly binlogEndpoint?: boolean;
-  readonly singleConsumerAccounts?: readonly string[] | undefined;
-  readonly election?: ElectionSettings | undefined;
-  readonly autoscale?: AutoscaleSettings | undefined;
   readonly routing: CompleteMysqlClusterSpec['routing'];
   readonly networkPolicy?: CompleteMysqlClusterSpec['networkPolicy'];
   readonly initSql?: CompleteMysqlClusterSpec['initSql'];

@@ -32,7 +32,7 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
   const members = { podSelector: { matchLabels: memberSelector(model) } };
   const jobs = model.backup ? [{ podSelector: { matchLabels: backupPodLabels(model.name) } }] : [];
   const { networkPolicy: spec, sites } = model;
-  const binlog = model.binlogEndpoint ? [tcp(BINLOG_PORT)] : [];
+  const binlog = model.ha.binlogEndpoint ? [tcp(BINLOG_PORT)] : [];
   const mysql = [...portsOf('mysql', 'primaryProxy', 'replicasProxy'), ...binlog];
   const exporter = model.exporter ? [tcp(EXPORTER_PORT)] : [];
   const sidecars = (model.pod.sidecars ?? [])

@@ -35,7 +35,7 @@ export function withinBudget(
  * fallback.
  */
 export function hidesLag(
-  { readFallback, maxLagMs }: ClusterModel,
+  { ha: { readFallback, maxLagMs } }: ClusterModel,
   { log, members }: ClusterView,
 ): boolean {
   const replicas = log?.voters.filter((name) => name !== log.primary) ?? [];

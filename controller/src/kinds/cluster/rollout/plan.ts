@@ -43,7 +43,7 @@ export function planRollout(options: {
     isNew,
   });
   if (voter.kind !== 'switchover') return voter.kind === 'done' ? reader : voter;
-  const { election } = model;
+  const { election } = model.ha;
   const { differing = [] } = election ?? {};
   const targets = view.readyVoters.filter((it) => it !== voter.from && !refusesLogins(view, it));
   const why = whyNoneMatches(observation, voter.from, targets, differing);

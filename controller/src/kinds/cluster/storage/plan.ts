@@ -100,7 +100,7 @@ function stateOf({ observation, cluster, persisted, fit }: StorageInput): Storag
   };
 }
 
-function rankOf({ election }: ClusterModel, member: string): number {
+function rankOf({ ha: { election } }: ClusterModel, member: string): number {
   if (election?.nonPromotable.includes(member)) return 4;
   return election?.preferred.includes(member) ? 0 : 1;
 }
