@@ -3,8 +3,8 @@ import { suite, test } from 'node:test';
 import type { ReconcileResult } from '@radondb/kube';
 import { DEPLOYMENTS, MYSQL_CLUSTERS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { pino } from 'pino';
-import { fleetRequeueMs } from '../../src/kinds/cluster/plan.ts';
 import { createMysqlClusterReconcile, isWorthWriting } from '../../src/kinds/cluster/reconcile.ts';
+import { fleetRequeueMs } from '../../src/kinds/cluster/stages/requeue.ts';
 import { ask, operations, restarts } from './a-running-cluster.ts';
 import { OPERATOR, World } from './world.ts';
 

@@ -24,9 +24,10 @@ import type { Admitted, Observation } from './observation.ts';
 import { type ObserveDeps, observe } from './observe.ts';
 import { storeOperations } from './operations/carry-out.ts';
 import { inheritedRefusals } from './operations/inherited.ts';
-import { fleetRequeueMs, planMysqlCluster } from './plan.ts';
+import { planMysqlCluster } from './plan.ts';
 import { ScratchExpiry } from './restore/scratch-expiry.ts';
 import { SwitchoverBackoff } from './rollout/switchover-backoff.ts';
+import { fleetRequeueMs } from './stages/requeue.ts';
 import { DisconnectionEvents } from './status/disconnection-events.ts';
 
 /** The status has a different field manager than the child objects. */

@@ -25,6 +25,7 @@ import { contentDigest } from '../../../content-digest.ts';
 import type { Action } from '../actions.ts';
 import { openPrimary } from '../facts/open-primary.ts';
 import { storedStatus } from '../facts/stored-status.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
 import type { PersistedState } from '../persisted-state.ts';
 import { awaitsExpansion } from '../storage/exact-size.ts';
@@ -35,9 +36,20 @@ const RETRY_MS = 30_000;
 
 type RestoreSpec = NonNullable<NonNullable<CompleteMysqlCluster['spec']['bootstrap']>['restore']>;
 
-export interface BootstrapPlan {
+interface BootstrapPlan {
   readonly status: BootstrapStatus | undefined;
   readonly actions: readonly Action[];
+}
+
+/** @param isRolledOut only members that run the current spec restore */
+export function planRestore(
+  observation: Observation,
+  cluster: CompleteMysqlCluster | null,
+  persisted: PersistedState | null,
+  isRolledOut: boolean,
+): FeaturePlan {
+  const { status, actions } = planBootstrap(observation, cluster, persisted);
+  return { fields: status ? { restore: status } : {}, ...(isRolledOut && { actions }) };
 }
 
 export function planBootstrap(

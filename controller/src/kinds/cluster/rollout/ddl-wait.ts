@@ -1,6 +1,6 @@
 /** Planned work waits for a DDL statement and for its replay: `spec.ha.waitForDDL`. Pure. */
 import { describeDdl, type RunningDdl } from '@radondb/api/agent-protocol';
-import type { ClusterView, ConditionDraft } from '@radondb/api/status';
+import type { ClusterView } from '@radondb/api/status';
 import type { RolloutStep } from './next-step.ts';
 
 export interface DdlWait extends RunningDdl {
@@ -26,10 +26,4 @@ export function afterDdl(step: RolloutStep, view: ClusterView): RolloutStep {
   if (own !== undefined) return { kind: 'wait', why: describeDdl(name, own) };
   const isNeeded = view.open && view.readyVoters.includes(name);
   return isNeeded && ofVoters !== null ? { kind: 'wait', why: ofVoters.why } : step;
-}
-
-export function ddlCondition(ddl: DdlWait): ConditionDraft {
-  const reason = ddl.isReplay ? 'DDLReplaying' : 'DDLRunning';
-  const message = `Switchovers, restarts and evictions must wait because ${ddl.why}. To override this, set spec.ha.waitForDDL to false.`;
-  return { type: 'DisruptionAllowed', status: 'False', reason, message };
 }

@@ -4,12 +4,14 @@ import type { MysqlCluster } from '@radondb/api';
 import { matchesPrimary, rankOf } from '@radondb/api/agent-protocol';
 import { type ClusterView, refusesLogins, viewCluster } from '@radondb/api/status';
 import type { PodFacts } from '../facts/pods.ts';
+import type { FeaturePlan } from '../feature.ts';
 import { awaitsCopy } from '../migration/plan.ts';
 import type { ObjectsPlan } from '../objects/plan.ts';
 import type { Observation } from '../observation.ts';
 import { namesOf, type PersistedState } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { whyNoneMatches } from '../verify/differing.ts';
+import type { DdlWait } from './ddl-wait.ts';
 import { nextReaderStep, nextRolloutStep, type RolloutStep } from './next-step.ts';
 import { coldTargets, describeWarming, WARM_LIMIT_MS } from './warm-target.ts';
 
@@ -68,4 +70,12 @@ export function viewOf(
   const { voters, readers } = namesOf(persisted);
   const spec = { replicas: voters.length, readers: { replicas: readers.length } };
   return viewCluster({ apiVersion, kind, metadata, spec } as MysqlCluster, reports);
+}
+
+export function ddlStatus(ddl: DdlWait | null): FeaturePlan {
+  if (ddl === null) return {};
+  const reason = ddl.isReplay ? 'DDLReplaying' : 'DDLRunning';
+  const message = `Switchovers, restarts and evictions must wait because ${ddl.why}. To override this, set spec.ha.waitForDDL to false.`;
+  const condition = { type: 'DisruptionAllowed', status: 'False', reason, message } as const;
+  return { conditions: [condition], idleRequeueMs: 2_000 };
 }

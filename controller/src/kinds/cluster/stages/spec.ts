@@ -1,51 +1,88 @@
-/**
- * Validates a spec against the existing resources. Unlike the webhook, the controller does not have
- * the previous spec.
- */
+/** Decides which spec is in force. Pure. */
+import {
+  applyDefaults,
+  type CompleteMysqlCluster,
+  type FieldProblem,
+  recordOf,
+  validateMysqlCluster,
+  withoutRefusedLater,
+} from '@radondb/api';
+import { withAutoscaledReaders } from '../autoscale/plan.ts';
+import type { CopyPlan } from '../copy/plan.ts';
+import { planCopy } from '../copy/plan.ts';
+import type { Observation } from '../observation.ts';
+import { type PersistedState, settingsInUse } from '../persisted-state.ts';
+import { planUpdate, type UpdatePlan } from '../upgrade/patch.ts';
+import { planUpgrade, type UpgradePlan } from '../upgrade/plan.ts';
+import { conflictsWithState } from './conflicts.ts';
 
-import { authoritySecretName, type CompleteMysqlCluster, type FieldProblem } from '@radondb/api';
-import { checkNoDowngrade } from '@radondb/api/validate';
-import { objectKey } from '@radondb/kube/clusters';
-import { nonTerminatingNames, type Observation } from '../observation.ts';
-import type { PersistedState } from '../persisted-state.ts';
-import { checkUndoCopies } from '../restore/in-place.ts';
-import { checkPasswords } from '../secrets/internal-passwords.ts';
-import { checkPersistedSites } from '../sites/plan.ts';
-import { checkRetainedSeries } from '../upgrade/retained.ts';
-
-export function conflictsWithState(
-  observation: Observation,
-  cluster: CompleteMysqlCluster,
-  persisted: PersistedState | null,
-): readonly FieldProblem[] {
-  if (persisted === null) return [];
-  const { spec } = cluster;
-  const ofSeries = [
-    ...(persisted.version === null ? [] : checkNoDowngrade(persisted.version, spec.mysql.version)),
-    ...checkRetainedSeries(observation, spec.mysql.version),
-  ];
-  // A separation replaces the Secrets and the configuration while no mysqld runs.
-  if ((persisted.separation?.step ?? 'open') !== 'open') return ofSeries;
-  return [
-    ...ofSeries,
-    ...checkPasswords(observation, spec.replicas),
-    ...checkUndoCopies(observation, spec.replicas),
-    ...checkAuthority(observation, spec.replicas),
-    ...checkPersistedSites(observation, cluster),
-  ];
+export interface ResolvedSpec {
+  /** As a copy of a cluster may see it. */
+  readonly observation: Observation;
+  /** With its defaults, and with the image of this step of an upgrade. Null if it is invalid. */
+  readonly cluster: CompleteMysqlCluster | null;
+  /** The same, but also null while the cluster is stalled or paused. */
+  readonly inForce: CompleteMysqlCluster | null;
+  readonly persisted: PersistedState | null;
+  readonly problems: readonly FieldProblem[];
+  readonly isPaused: boolean;
+  readonly copy: CopyPlan;
+  readonly update: UpdatePlan;
+  readonly upgrade: UpgradePlan;
 }
 
-/** The running members would reject a member that restarts with a certificate of a new CA. */
-function checkAuthority(observation: Observation, replicas: number): readonly FieldProblem[] {
-  const secret = authoritySecretName(observation.cluster.metadata.name);
-  const isUsed = replicas > 0 && nonTerminatingNames(observation, 'Pod').length > 0;
-  if (!isUsed || observation.objects.has(objectKey('Secret', secret))) return [];
-  return [
-    {
-      field: `Secret ${secret}`,
-      reason: 'FieldValueRequired',
-      message:
-        'is missing, and running members trust no other CA: restore it from a backup, with its labels, or stop all members with spec.replicas: 0; new certificates are then issued, and the members can be started again',
-    },
+export function resolveSpec(observed: Observation): ResolvedSpec {
+  const { cluster: stored, problems: invalid } = readSpec(observed);
+  const copy = planCopy(observed, stored && withAutoscaledReaders(observed, stored));
+  const { observation, persisted } = copy;
+  const update = planUpdate(observation, copy.cluster);
+  const upgrade = planUpgrade(observation, update.cluster, persisted);
+  const { cluster } = upgrade;
+  const given = persisted && { ...persisted, version: upgrade.floor };
+  const problems = [
+    ...invalid,
+    ...(cluster ? conflictsWithState(observation, cluster, given) : []),
   ];
+  const isPaused = cluster?.spec.paused === true;
+  const inForce = problems.length > 0 || isPaused ? null : cluster;
+  return { observation, cluster, inForce, persisted, problems, isPaused, copy, update, upgrade };
+}
+
+/** Returns the spec with its defaults, or its problems. It never throws on a stored object. */
+function readSpec(observation: Observation): {
+  readonly cluster: CompleteMysqlCluster | null;
+  readonly problems: readonly FieldProblem[];
+} {
+  const { cluster } = observation;
+  const { apiVersion, kind, metadata } = cluster;
+  const { spec = {} } = cluster;
+  const config = configOf(spec);
+  const { version } = recordOf(recordOf(spec)['mysql']);
+  const effective = withoutRefusedLater(config, version === '8.4' ? version : '9.7');
+  const keepsAllSettings = Object.keys(effective).length === Object.keys(config).length;
+  const asked = {
+    apiVersion,
+    kind,
+    metadata,
+    spec: keepsAllSettings ? spec : withConfig(spec, effective),
+  };
+  const validation = validateMysqlCluster(asked, settingsInUse(observation, config));
+  if (validation.cluster === null) return { cluster: null, problems: validation.problems };
+  const complete = applyDefaults(validation.cluster);
+  // Keep the stored settings. Removing one that has no effect would still restart all members.
+  return {
+    cluster: keepsAllSettings
+      ? complete
+      : { ...complete, spec: { ...complete.spec, mysql: { ...complete.spec.mysql, config } } },
+    problems: [],
+  };
+}
+
+function configOf(spec: unknown): CompleteMysqlCluster['spec']['mysql']['config'] {
+  return recordOf(recordOf(recordOf(spec)['mysql'])['config']) as ReturnType<typeof configOf>;
+}
+
+function withConfig(spec: unknown, config: unknown): unknown {
+  const given = recordOf(spec);
+  return { ...given, mysql: { ...recordOf(given['mysql']), config } };
 }

@@ -54,7 +54,7 @@ export function planTls(
   const state = tlsStateOf(observation, members);
   const podRevision = authority?.[STATE_KEYS.podRevision] ?? certificatesDigest(files ?? {});
   const isBusy = state.behind.length > state.outdated.length;
-  // Running members trust no other CA, so a new one waits until they stop (spec-problems.ts).
+  // Running members trust no other CA, so a new one waits until they stop (stages/conflicts.ts).
   const mayNotCreate = cluster === null || nonTerminatingNames(observation, 'Pod').length > 0;
   if (members.length === 0 || (authority === null && mayNotCreate))
     return { ...state, actions: [], isBusy, podRevision };

@@ -1,0 +1,84 @@
+import { type Action, EVENT_REASONS } from '../actions.ts';
+import { restoringPods } from '../copy/restoring-pods.ts';
+import type { PodFacts } from '../facts/pods.ts';
+import type { Revisions } from '../facts/revisions.ts';
+import type { GatedRestarts } from '../maintenance/restarts.ts';
+import { gateRestarts } from '../maintenance/restarts.ts';
+import type { ObjectsPlan } from '../objects/plan.ts';
+import type { Observation } from '../observation.ts';
+import { namesOf } from '../persisted-state.ts';
+import type { ClusterModel } from '../resources/model.ts';
+import { afterDdl } from '../rollout/ddl-wait.ts';
+import { withinBudget } from '../rollout/disruption-budget.ts';
+import type { RolloutStep } from '../rollout/next-step.ts';
+import { afterFlush, deletePod } from '../rollout/planned-stop.ts';
+import { AGENT_UPDATE, restartsOf } from '../rollout/restart-causes.ts';
+import { needsRemount } from '../storage/expansion.ts';
+import { unlessAtRisk } from '../storage/terminating.ts';
+import type { TlsPlan } from '../tls/plan.ts';
+import { effectsOf } from '../upgrade/plan.ts';
+import { planGuardedRollout } from '../upgrade/rollout.ts';
+import type { ActiveCluster } from './model.ts';
+
+export function planRestarts(
+  active: ActiveCluster,
+  wanted: {
+    readonly model: ClusterModel;
+    readonly objects: ObjectsPlan;
+    readonly revisions: Revisions;
+  },
+  tls: TlsPlan,
+): {
+  readonly gated: GatedRestarts;
+  readonly due: readonly PodFacts[];
+  readonly step: RolloutStep;
+} {
+  const { observation, cluster, persisted, upgrade, view, gate } = active;
+  const causes = {
+    ...wanted,
+    oldCertificates: tls.outdated,
+    oldAgents: upgrade.outdated ?? [],
+    remounts: namesOf(persisted).members.filter((member) => needsRemount(observation, member)),
+    // An upgrade to another series restarts every member anyway, in an order of its own.
+    autoUpdates: cluster.spec.maintenance?.autoUpdate === true && upgrade.status === undefined,
+  };
+  const ignoresWindow = effectsOf(upgrade).ignoresWindow || persisted.separation?.step;
+  const gated = gateRestarts({
+    ...active,
+    gate: ignoresWindow ? { ...gate, isOpen: true } : gate,
+    model: wanted.model,
+    restartsOf: (pod) => restartsOf(pod, observation, causes),
+  });
+  // An update of the agents counts as a step of the upgrade, not as a pending restart.
+  const due = gated.pods.filter(({ restart }) => restart && restart !== AGENT_UPDATE);
+  const first = planGuardedRollout({ ...active, ...wanted, pods: gated.pods }, upgrade);
+  const next = wanted.model.ha.waitForDDL ? afterDdl(first, view) : first;
+  // The budget of a held upgrade would block its own restarts, and no eviction competes with them.
+  const allowed = upgrade.forbidsEvictions ? next : withinBudget(observation, next, due);
+  return {
+    gated,
+    due,
+    step: unlessAtRisk(observation, persisted, afterFlush(observation, allowed)),
+  };
+}
+
+export function rolloutActions(observation: Observation, step: RolloutStep): readonly Action[] {
+  switch (step.kind) {
+    case 'done':
+      return [];
+    case 'wait':
+      return (step.flushing ?? []).map((member) => ({ do: 'flush', member }));
+    case 'delete': {
+      const { name, restart } = step.pod;
+      if (restoringPods(observation).includes(name)) return [];
+      const reason = EVENT_REASONS.memberRestarting;
+      const note = `Restarting ${name} ${restart?.cause}`;
+      return [
+        deletePod(observation, step.pod),
+        { do: 'event', event: { type: 'Normal', reason, action: 'Restart', note } },
+      ];
+    }
+    case 'switchover':
+      return [{ do: 'switchover', from: step.from, ...(step.to && { to: step.to }) }];
+  }
+}
