@@ -5,7 +5,7 @@ import { suite, test } from 'node:test';
 import { parser } from '@prometheus-io/lezer-promql';
 import { FEATURES, labelsOf, ROOT, readIfPresent } from './support/monitoring/alert-cases.ts';
 
-const source = globSync('{agent,proxy,controller,webhook}/src/**/*.ts', { cwd: ROOT })
+const source = globSync('{agent,lib/proxy,controller,webhook}/src/**/*.ts', { cwd: ROOT })
   .map(readIfPresent)
   .join('');
 
