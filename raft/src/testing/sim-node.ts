@@ -53,6 +53,19 @@ interface PendingRead {
   readonly answer: () => void;
 }
 
+/** The work in progress that a crash loses. */
+class ProcessState {
+  pausedUntil = 0;
+  deferred: ((raw: RawNode) => void)[] = [];
+  applying = false;
+  announcing = false;
+  toApply: Message[] = [];
+  applyTimer = false;
+  readonly reads = new Map<number, PendingRead>();
+  /** Confirmed reads that wait for the state machine. */
+  confirmed: { readonly index: number; readonly answer: () => void }[] = [];
+}
+
 export class SimNode {
   readonly id: NodeId;
   readonly disk: SimDisk;
@@ -62,19 +75,11 @@ export class SimNode {
   #storage = new MemoryStorage();
   /** Incremented at every start and crash, to invalidate the previous process's timers. */
   #generation = 0;
-  #pausedUntil = 0;
-  #deferred: ((raw: RawNode) => void)[] = [];
+  #process = new ProcessState();
   #state: SimMachine = new SimState();
-  #applying = false;
-  #announcing = false;
-  #toApply: Message[] = [];
   /** The factor by which the tick interval is multiplied. */
   #drift = 1;
   #applyDelayMs = 0;
-  #applyTimer = false;
-  readonly #reads = new Map<number, PendingRead>();
-  /** Confirmed reads that wait for the state machine. */
-  #confirmed: { readonly index: number; readonly answer: () => void }[] = [];
   #nextRead = 0;
   readsServed = 0;
 
@@ -107,6 +112,7 @@ export class SimNode {
     const { random, bug, invariants, queue, trace, newMachine } = this.#context;
     const { tickMs, electionTicks, heartbeatTicks } = this.#timing;
     this.#generation += 1;
+    this.#process = new ProcessState();
     const storage = new MemoryStorage();
     storage.setHardState(this.disk.hardState);
     storage.applySnapshot(this.disk.snapshot);
@@ -114,8 +120,6 @@ export class SimNode {
     this.#storage = storage;
     this.#state = newMachine?.(this.id) ?? new SimState();
     this.#state.restore(this.disk.snapshot.data);
-    this.#reads.clear();
-    this.#confirmed = [];
     storage.setSnapshotSource(() => this.#snapshot());
     this.#version = this.#context.versionOf?.(this.id) ?? THIS_VERSION;
     this.#raw = new this.#version.RawNode({
@@ -136,12 +140,6 @@ export class SimNode {
       ...(trace === undefined ? {} : { trace }),
     });
     invariants.restarted(this.#raw.core);
-    this.#pausedUntil = 0;
-    this.#applying = false;
-    this.#announcing = false;
-    this.#deferred = [];
-    this.#toApply = [];
-    this.#applyTimer = false;
     const generation = this.#generation;
     const tick = (): void => {
       if (this.#generation !== generation) return;
@@ -175,7 +173,7 @@ export class SimNode {
 
   /** Freezes the process, like a suspended virtual machine or a long garbage collection. */
   pause(ms: number): void {
-    this.#pausedUntil = this.#context.queue.now + ms;
+    this.#process.pausedUntil = this.#context.queue.now + ms;
   }
 
   /**
@@ -184,9 +182,9 @@ export class SimNode {
   act(change: (raw: RawNode) => void): void {
     const raw = this.#raw;
     if (raw === null) return;
-    if (this.#context.queue.now < this.#pausedUntil || this.#deferred.length > 0) {
-      this.#deferred.push(change);
-      if (this.#deferred.length === 1) this.#resumeLater();
+    if (this.#context.queue.now < this.#process.pausedUntil || this.#process.deferred.length > 0) {
+      this.#process.deferred.push(change);
+      if (this.#process.deferred.length === 1) this.#resumeLater();
       return;
     }
     this.#runChange(raw, change);
@@ -196,14 +194,14 @@ export class SimNode {
   #resumeLater(): void {
     const generation = this.#generation;
     const { queue } = this.#context;
-    queue.at(this.#pausedUntil, () => {
+    queue.at(this.#process.pausedUntil, () => {
       if (this.#generation !== generation) return;
-      if (queue.now < this.#pausedUntil) {
+      if (queue.now < this.#process.pausedUntil) {
         this.#resumeLater();
         return;
       }
-      const deferred = this.#deferred;
-      this.#deferred = [];
+      const deferred = this.#process.deferred;
+      this.#process.deferred = [];
       for (const change of deferred) this.act(change);
     });
   }
@@ -265,7 +263,7 @@ export class SimNode {
     this.act((raw) => {
       this.#nextRead += 1;
       const readId = this.id * 1_000_000_000 + this.#generation * 100_000 + this.#nextRead;
-      this.#reads.set(readId, { answer, from: this.#context.invariants.highestApplied });
+      this.#process.reads.set(readId, { answer, from: this.#context.invariants.highestApplied });
       raw.readIndex(readId);
     });
   }
@@ -273,7 +271,8 @@ export class SimNode {
   #snapshot(): Snapshot | null {
     const raw = this.#raw;
     // In the middle of applying, the hash and the membership are ahead of the applied index.
-    if (raw === null || this.#applying || raw.core.log.unstable.snapshot !== null) return null;
+    if (raw === null || this.#process.applying || raw.core.log.unstable.snapshot !== null)
+      return null;
     const index = raw.core.log.applied;
     const term = this.#storage.term(index);
     if (term === undefined || index === 0) return null;
@@ -302,12 +301,12 @@ export class SimNode {
         else this.#send(outgoing);
       }
       for (const { readId, index } of ready.readStates) {
-        const read = this.#reads.get(readId);
+        const read = this.#process.reads.get(readId);
         if (read === undefined) continue;
-        this.#reads.delete(readId);
+        this.#process.reads.delete(readId);
         this.readsServed += 1;
         invariants.read(index, read.from);
-        this.#confirmed.push({ index, answer: read.answer });
+        this.#process.confirmed.push({ index, answer: read.answer });
       }
       this.#answerReads(raw);
       invariants.afterStep(raw.core);
@@ -317,19 +316,19 @@ export class SimNode {
 
   /** Like the driver, sends the commit index after a short delay, unless entries carry it first. */
   #announceLater(): void {
-    if (this.#announcing) return;
-    this.#announcing = true;
+    if (this.#process.announcing) return;
+    this.#process.announcing = true;
     const generation = this.#generation;
     this.#context.queue.after(this.#context.random.below(3), () => {
       if (this.#generation !== generation) return;
-      this.#announcing = false;
+      this.#process.announcing = false;
       this.act((raw) => raw.announceCommit());
     });
   }
 
   #answerReads(raw: RawNode): void {
-    if (this.#confirmed.length === 0 || this.#applying) return;
-    this.#confirmed = this.#confirmed.filter(({ index, answer }) => {
+    if (this.#process.confirmed.length === 0 || this.#process.applying) return;
+    this.#process.confirmed = this.#process.confirmed.filter(({ index, answer }) => {
       if (raw.core.log.applied < index) return true;
       answer();
       return false;
@@ -363,7 +362,7 @@ export class SimNode {
       if (snapshot !== null) {
         this.#storage.applySnapshot(snapshot);
         // The snapshot covers all entries that were waiting to be applied.
-        this.#toApply = [];
+        this.#process.toApply = [];
         this.#state.restore(snapshot.data);
       }
       this.#storage.append(work.entries);
@@ -377,35 +376,36 @@ export class SimNode {
   }
 
   #apply(raw: RawNode, work: Message): void {
-    this.#toApply.push(work);
-    if (this.#toApply.length === 1) this.#applySoon(raw);
+    this.#process.toApply.push(work);
+    if (this.#process.toApply.length === 1) this.#applySoon(raw);
   }
 
   /** Applies the queued entries, after a delay if the state machine is slow. */
   #applySoon(raw: RawNode): void {
     if (this.#applyDelayMs === 0) this.#applyNext(raw);
-    if (this.#toApply.length === 0 || this.#applyTimer || this.#applyDelayMs === 0) return;
-    this.#applyTimer = true;
+    if (this.#process.toApply.length === 0 || this.#process.applyTimer || this.#applyDelayMs === 0)
+      return;
+    this.#process.applyTimer = true;
     const generation = this.#generation;
     const { queue, random } = this.#context;
     queue.after(1 + random.below(this.#applyDelayMs), () => {
       if (this.#generation !== generation) return;
-      this.#applyTimer = false;
+      this.#process.applyTimer = false;
       this.act((now) => this.#applyNext(now));
     });
   }
 
   /** Like the driver, applies a configuration change only once its commit index is durable. */
   #applyNext(raw: RawNode): void {
-    for (let work = this.#toApply[0]; work !== undefined; work = this.#toApply[0]) {
+    for (let work = this.#process.toApply[0]; work !== undefined; work = this.#process.toApply[0]) {
       const change = work.entries.findLast(({ type }) => isConfChangeType(type));
       const waits = (change?.index ?? 0) > this.disk.hardState.commit;
       if (waits && this.#context.bug !== 'change-before-durable-commit') return;
-      this.#toApply.shift();
-      this.#applying = true;
+      this.#process.toApply.shift();
+      this.#process.applying = true;
       for (const entry of work.entries) this.#applyEntry(raw, entry);
       for (const response of work.responses) raw.step(response);
-      this.#applying = false;
+      this.#process.applying = false;
     }
   }
 

@@ -1,4 +1,10 @@
-/** Measures replication lag, and decides whether a replica is current enough to serve reads. */
+/**
+ * Measures replication lag, and decides whether a replica is current enough to serve reads.
+ *
+ * The lag has two inputs. The server's lag covers only what it has received, and is zero on a replica
+ * that has received nothing for an hour. The staleness is the age of the primary's newest report
+ * whose GTID set the replica has applied. `lagOf` combines them.
+ */
 
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { currentPrimaryship, delayOf } from '../../core/cluster-log.ts';
@@ -14,10 +20,7 @@ const SAMPLING_MS = 2_000;
 /** Reports are kept this fraction of the lag apart, so a lag of a day needs about 300 of them. */
 const RESOLUTION = 1 / 32;
 
-/**
- * Compares each observation with the GTID sets that the primary has reported. The server's own lag
- * covers only what it has received, and is zero on a replica that has received nothing for an hour.
- */
+/** Compares each observation with the GTID sets that the primary has reported. */
 export function updateLag(context: MemberContext): void {
   const { clock, replicaState, observed, otherSite } = context;
   const nowMs = clock.monotonicMs();
@@ -29,9 +32,9 @@ export function updateLag(context: MemberContext): void {
   const isPrimary = servingEpoch(context) !== null || isLead(context);
   if (isPrimary || (latest === null && reports.length === 0 && replicates(context))) {
     // Without a report, as during a failover, only the server knows how far behind it is.
-    const behindMs = isPrimary ? 0 : (seen?.lagMs ?? 0);
+    const serverLagMs = isPrimary ? 0 : (seen?.lagMs ?? 0);
     const knownMs = replicaState.upToDateAtMs ?? Number.NEGATIVE_INFINITY;
-    replicaState.recordLag(Math.max(nowMs - behindMs, knownMs), []);
+    replicaState.recordLag(Math.max(nowMs - serverLagMs, knownMs), []);
     return;
   }
   const applied = reports.findLastIndex(
@@ -52,12 +55,12 @@ export function updateLag(context: MemberContext): void {
 export function limitLag(
   context: Needs<'clock' | 'cluster' | 'health' | 'observed' | 'replicaState'>,
 ): void {
-  const staleMs = staleForMs(context);
+  const stalenessMs = stalenessOf(context);
   // On a standby, the server's lag includes that of the link, which the lead's reports do not show.
-  if (staleMs === null || isStandby(context.cluster.state)) return;
-  if ((context.observed.observation?.lagMs ?? 0) <= staleMs) return;
+  if (stalenessMs === null || isStandby(context.cluster.state)) return;
+  if ((context.observed.observation?.lagMs ?? 0) <= stalenessMs) return;
   if (latestReport(context, context.clock.monotonicMs()) !== null)
-    context.observed.replaceLag(staleMs);
+    context.observed.replaceLag(stalenessMs);
 }
 
 /** Returns null unless a serving primary has reported recently. */
@@ -80,14 +83,16 @@ export function lagOf(
   const seen = observed.observation;
   if (seen === null || seen.source === null || servingEpoch(context) !== null)
     return seen?.lagMs ?? null;
-  const staleMs = staleForMs(context);
-  if (staleMs === null) return null;
+  const stalenessMs = stalenessOf(context);
+  if (stalenessMs === null) return null;
   // The server reports no lag while all its workers are idle.
-  return staleMs <= SAMPLING_MS ? (seen.lagMs ?? staleMs) : Math.max(seen.lagMs ?? 0, staleMs);
+  return stalenessMs <= SAMPLING_MS
+    ? (seen.lagMs ?? stalenessMs)
+    : Math.max(seen.lagMs ?? 0, stalenessMs);
 }
 
 /**
- * How far a delayed reader is behind its delay at least, in milliseconds; null for other members.
+ * A lower bound for the lag of a delayed reader beyond its delay; null for other members.
  * `lagOf` is an upper bound, and is unknown until a whole delay has passed since the agent started.
  */
 export function excessLagOf({
@@ -117,11 +122,11 @@ export function isFreshEnough(
 ): boolean {
   const { config, observed, otherSite } = context;
   if (otherSite.isTooFarBehind()) return false;
-  const staleMs = staleForMs(context) ?? Number.POSITIVE_INFINITY;
-  const hasStopped =
-    observed.observation?.applierRunning === false && staleMs > MAX_APPLIER_STOP_MS;
-  const lagMs = lagOf(context) ?? (staleMs === Number.POSITIVE_INFINITY ? staleMs : 0);
-  return !hasStopped && lagMs - agoMs <= (config.maxLagMs ?? Number.POSITIVE_INFINITY);
+  const stalenessMs = stalenessOf(context);
+  const isStale = stalenessMs === null || stalenessMs > MAX_APPLIER_STOP_MS;
+  if (isStale && observed.observation?.applierRunning === false) return false;
+  const lagMs = lagOf(context) ?? (stalenessMs === null ? Number.POSITIVE_INFINITY : 0);
+  return lagMs - agoMs <= (config.maxLagMs ?? Number.POSITIVE_INFINITY);
 }
 
 /** False for a moment after the agent has started, when an unknown lag does not mean a large one. */
@@ -136,7 +141,7 @@ function replicates({ observed }: Needs<'observed'>): boolean {
 }
 
 /** The time since this replica was up to date, or null if it has not been since the agent began. */
-function staleForMs({ clock, replicaState }: Needs<'clock' | 'replicaState'>): number | null {
+function stalenessOf({ clock, replicaState }: Needs<'clock' | 'replicaState'>): number | null {
   const { upToDateAtMs } = replicaState;
   return upToDateAtMs === null ? null : clock.monotonicMs() - upToDateAtMs;
 }

@@ -11,25 +11,36 @@ import { hasDiskFault, servingEpoch } from '../roles.ts';
 const DISK_WAITS_MS = 1_500;
 
 export function fitnessFields(context: MemberContext): Partial<MemberHealth> {
-  const { clock, file, observed, switchoverState } = context;
-  const { syncLatency, syncingSinceMs, cutOff, mostlyPausedMs } = observed;
-  const isServing = servingEpoch(context) !== null;
-  const commitWait = commitWaitOf(observed.commits);
-  const isWaiting = syncingSinceMs !== null && clock.monotonicMs() - syncingSinceMs > DISK_WAITS_MS;
-  const syncMs = Math.max(syncLatency?.medianMs ?? 0, syncLatency?.samples.at(-1)?.tookMs ?? 0);
+  const { file, observed, switchoverState } = context;
   const isImpaired =
     observed.space === 'none' || switchoverState.isTerminating || isAmnesiac(file.record);
   return {
-    ...(isServing && commitWait && { commitWait }),
-    ...(isServing && mostlyPausedMs !== null && { mostlyPausedMs }),
-    ...(observed.hung &&
-      servingEpoch(context) === context.cluster.state.epoch && { keepsSessions: true }),
-    ...(syncLatency && { syncMs: Math.ceil(syncMs / FAST_SYNC_MS) * FAST_SYNC_MS }),
-    ...(isWaiting && { disk: 'waiting' }),
-    ...(hasDiskFault(context) && { disk: 'failed' }),
+    ...primaryFields(context),
+    ...diskFields(context),
     ...(isImpaired && { impaired: true }),
-    ...(cutOff && { cutOff }),
+    ...(observed.cutOff && { cutOff: observed.cutOff }),
   };
+}
+
+function primaryFields(context: MemberContext): Partial<MemberHealth> {
+  const { commits, mostlyPausedMs, hung } = context.observed;
+  const epoch = servingEpoch(context);
+  if (epoch === null) return {};
+  const commitWait = commitWaitOf(commits);
+  return {
+    ...(commitWait && { commitWait }),
+    ...(mostlyPausedMs !== null && { mostlyPausedMs }),
+    ...(hung && epoch === context.cluster.state.epoch && { keepsSessions: true }),
+  };
+}
+
+function diskFields(context: MemberContext): Partial<MemberHealth> {
+  const { syncLatency, syncingSinceMs } = context.observed;
+  const syncMs = Math.max(syncLatency?.medianMs ?? 0, syncLatency?.samples.at(-1)?.tookMs ?? 0);
+  const latency = syncLatency && { syncMs: Math.ceil(syncMs / FAST_SYNC_MS) * FAST_SYNC_MS };
+  if (hasDiskFault(context)) return { ...latency, disk: 'failed' };
+  const waitsMs = syncingSinceMs === null ? 0 : context.clock.monotonicMs() - syncingSinceMs;
+  return { ...latency, ...(waitsMs > DISK_WAITS_MS && { disk: 'waiting' }) };
 }
 
 export function commitReport(context: MemberContext): Partial<MemberReport> {

@@ -1,6 +1,5 @@
 /** What the peers' answers say about the volume of a starting member (I14). Pure. */
 import type { StampAnswer } from '@radondb/api/agent-protocol';
-import { quorumOf } from '../../core/cluster-log.ts';
 
 export type VolumeVerdict =
   /** A peer has been running since this volume was last in use, and knows no later state. */
@@ -22,15 +21,10 @@ export function judgeVolume(
   if (later.length === 0) return all.some((it) => it.isFirstHand) ? 'current' : 'unconfirmed';
   const voters = [...new Set(later.flatMap((it) => it.voters))];
   const others = voters.filter((name) => name !== own.member).map((name) => answers.get(name));
-  const current = others.filter((it) => it?.wentBack === false);
-  // The reverted volumes could elect a primary that lacks what only the current ones have.
-  const canOutvote = voters.length - current.length >= quorumOf(voters.length);
-  if (
-    !canOutvote &&
-    others.length > 0 &&
-    !others.includes(undefined) &&
-    current.length < quorumOf(voters.length)
-  )
-    return 'no-majority-left';
+  const haveAllAnswered = others.length > 0 && !others.includes(undefined);
+  const current = others.filter((it) => it?.wentBack === false).length;
+  // With exactly half, every majority has a current volume, so the reverted ones cannot elect a
+  // primary that lacks a write. With fewer, they could. With more, the others are a majority.
+  if (haveAllAnswered && 2 * current === voters.length) return 'no-majority-left';
   return later.some((it) => it.hasMajority) ? 'rejoin' : 'wait';
 }

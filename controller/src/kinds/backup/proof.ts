@@ -1,13 +1,16 @@
-/** When a Backup proves the one before it, and which backups a difference keeps. Pure. */
+/**
+ * Decides when a recovery proof runs. The proof of a Backup restores the backup before it, replays
+ * the archive, and compares the result with that Backup. Pure.
+ */
 import { seriesOf } from '@radondb/api';
 import { VERIFY_ANNOTATION } from '@radondb/api/v1';
 import { isUsable, type StoredBackup, taskOf } from '../stored-backups.ts';
 import { currentBackups } from './protection.ts';
 import { isStandby, type SourceCluster } from './source-cluster.ts';
 
-/** A proof that has yielded is made up while its Backup is among this many of the newest. */
+/** A proof gives way to other Jobs. It runs later if its Backup is still among this many newest. */
 export const PROVEN_BACKUPS = 3;
-/** A difference that returns every night must not fill the store. */
+/** Retention keeps the first difference and this many of the latest, so they cannot fill the store. */
 const LATEST_DIFFERENCES = 3;
 
 export interface ProofObservation {
@@ -35,14 +38,15 @@ function unprovenAmong(
   if (settings?.proveRecovery !== true || settings.archive?.enabled === false) return [];
   if (paused || isStandby(cluster.object.status)) return [];
   const stored = currentBackups(cluster, backups).filter(({ status }) => status?.id !== undefined);
-  const isUnproven = ({ metadata, status }: StoredBackup, index: number): boolean => {
+  const needsProof = ({ metadata, status }: StoredBackup, index: number): boolean => {
     if (status?.proof === undefined) return index >= stored.length - PROVEN_BACKUPS;
+    // A proof that has not succeeded is repeated only for a new request.
     const request = metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
     return status.proof.outcome !== 'Proven' && request !== '' && request !== status.proof.request;
   };
-  // The Job runs the server of the cluster.
+  // The Job has the cluster's MySQL image, so it cannot prove a backup of another series.
   return stored
-    .filter(isUnproven)
+    .filter(needsProof)
     .filter((it) => isUsable(it) && seriesOf(it.status?.mysqlVersion) === mysql.version);
 }
 
