@@ -63,6 +63,7 @@ const KUBERNETES_VALUES =
 
 const OTHER_REASON_PAGES = [
   'docs/reference/migration-checks.md',
+  'docs/guides/upgrade.md',
   'docs/design/failover.md',
   'docs/design/automatic-actions.md',
 ];
