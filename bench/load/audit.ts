@@ -1,4 +1,4 @@
-// What an audited account costs the other accounts of one server. See docs/benchmarks.md.
+// What an audited account costs the other accounts of one server. See README.md.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { join } from 'node:path';

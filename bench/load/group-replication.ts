@@ -1,4 +1,4 @@
-// Compares the cluster with Group Replication: throughput, latency and outages. See README.md.
+// Compares both durabilities with Group Replication: throughput, latency and outages. See README.md.
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
@@ -42,6 +42,7 @@ const { values } = parseArgs({
 process.env['RADONDB_TEST_SETTINGS'] = 'production';
 process.env['RADONDB_TEST_SYNC_MS'] ??= '2';
 
+const CLUSTERS = ['strict cluster', 'standard cluster'];
 const TABLE_SIZE = 10_000;
 const SHORT_SECONDS = 3;
 const [runs, seconds] = [Number(values.runs), Number(values.seconds)];
@@ -68,8 +69,8 @@ async function save(row: string, name: string, value: number, details: object): 
   await writeFile(values.json, `${JSON.stringify(results, null, 2)}\n`);
 }
 
-async function cluster(cleanUps: CleanUps): Promise<Contender> {
-  const product = await startProduct({}, cleanUps);
+async function cluster(durability: 'strict' | 'standard', cleanUps: CleanUps): Promise<Contender> {
+  const product = await startProduct({ 'ha.durability': durability }, cleanUps);
   const writer = new CheckedWriter(product.endpoint);
   await writer.createTable();
   return {
@@ -132,9 +133,11 @@ function printSummary(): void {
     const byName = Map.groupBy(all, (it) => it.name);
     print(row);
     for (const [name, own] of byName) {
-      const ratios = own.map(({ value }, round) => byName.get('cluster')[round].value / value);
-      const comparison = name === 'cluster' ? '' : `; the cluster has ${spread(ratios)} times that`;
-      print(`  ${name}: ${spread(own.map(({ value }) => value))}${comparison}`);
+      print(`  ${name}: ${spread(own.map(({ value }) => value))}`);
+      for (const other of CLUSTERS.filter((it) => it !== name)) {
+        const ratios = own.map(({ value }, round) => byName.get(other)[round].value / value);
+        print(`    the ${other} has ${spread(ratios)} times that`);
+      }
     }
   }
 }
@@ -144,7 +147,8 @@ await runAndCleanUp(async (cleanUps) => {
     throw new Error('--runs and --seconds must be positive whole numbers');
   const starts = {
     'default group': () => group('default', cleanUps),
-    cluster: () => cluster(cleanUps),
+    'strict cluster': () => cluster('strict', cleanUps),
+    'standard cluster': () => cluster('standard', cleanUps),
     'tuned group': () => group('tuned', cleanUps),
   };
   const turns = [];
@@ -156,7 +160,7 @@ await runAndCleanUp(async (cleanUps) => {
     const turn = { name, contender, resume: await contender.suspend() };
     turns.push(turn);
     // A suspended cluster could not be stopped.
-    if (name === 'cluster') cleanUps.push(() => turn.resume());
+    if (CLUSTERS.includes(name)) cleanUps.push(() => turn.resume());
   }
   for (const measure of values['no-outages'] ? [measureRates] : [measureRates, measureOutages])
     for (let round = 0; round < runs; round += 1)

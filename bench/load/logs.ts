@@ -1,4 +1,4 @@
-// The cost of the audit log, and a flood of the slow log. See docs/benchmarks.md.
+// The cost of the audit log, and a flood of the slow log. See README.md.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
