@@ -1,4 +1,4 @@
-# Runs .ci/run. See docs/development/testing.md.
+# Runs .ci/run. See test/README.md.
 name: CI
 
 on:

@@ -1,5 +1,5 @@
 # Follows the install guide on kind with the official MySQL images, and runs the drill.
-# The steps are in .ci/kind. See docs/development/testing.md.
+# The steps are in .ci/kind. See test/README.md.
 name: kind
 
 on:

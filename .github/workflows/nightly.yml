@@ -1,4 +1,4 @@
-# Runs the long tier and the end-to-end scenarios in shards. See docs/development/testing.md.
+# Runs the long tier and the end-to-end scenarios in shards. See test/README.md.
 name: Nightly
 
 on:

@@ -1,4 +1,4 @@
-# Builds the manual as a website, and publishes that of main. See docs/development/releasing.md.
+# Builds the manual as a website, and publishes that of main. See scripts/src/release/README.md.
 name: Pages
 
 on:

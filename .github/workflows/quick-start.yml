@@ -1,5 +1,5 @@
 # Runs the README's two commands on plain Ubuntu, without root and without a cache.
-# See docs/development/testing.md.
+# See test/README.md.
 name: Quick start
 
 on:

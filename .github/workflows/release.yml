@@ -1,4 +1,4 @@
-# Publishes the release that a tag names. See docs/development/releasing.md.
+# Publishes the release that a tag names. See scripts/src/release/README.md.
 name: Release
 
 on:

@@ -1,4 +1,4 @@
-// `npm test`. See docs/development/testing.md.
+// `npm test`. See test/README.md.
 
 import { createProgressPrinter, findMysqld, ToolMissingError } from '@radondb/binaries';
 import {

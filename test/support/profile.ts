@@ -1,4 +1,4 @@
-/** The settings and the disk that a local test cluster runs with (docs/development/cluster-tests.md). */
+/** The settings and the disk that a local test cluster runs with (test/support/README.md). */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

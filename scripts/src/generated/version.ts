@@ -21,7 +21,7 @@ const TEXTS = [
   'manifests/base/kustomization.yaml',
 ];
 const STATED =
-  /(?<=\/mysql-(?:operator|agent):|\/mysql-operator\n +newTag: |radondb-mysql-kubernetes-)\d+\.\d+\.\d+/g;
+  /(?<=\/mysql-(?:operator|agent):|\/mysql-operator\n +newTag: |radondb-mysql-kubernetes-|\*\*Version )\d+\.\d+\.\d+/g;
 
 /** @throws Error unless the version is MAJOR.MINOR.PATCH */
 export async function versionGenerators(root: string): Promise<readonly Generator[]> {

@@ -1,4 +1,4 @@
-/** Reads test/alerts/FEATURE.yaml and converts it for promtool. See docs/development/alerts.md. */
+/** Reads test/alerts/FEATURE.yaml and converts it for promtool. See test/alerts/README.md. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
