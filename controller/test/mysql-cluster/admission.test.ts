@@ -64,8 +64,7 @@ suite('the Services of a cluster', () => {
     known.push('radondb.com/cluster', 'radondb.com/role');
     for (const active of ['a', 'b']) {
       const selectors = desiredObjects({
-        ...aModel(),
-        binlogEndpoint: true,
+        ...aModel({ binlog: { endpoint: true } }),
         sites: { ...sites, active },
       })
         .filter(({ resource }) => resource === SERVICES)
