@@ -6,4 +6,4 @@
 # Printed hints use it when the command is not on PATH.
 export RADONDB_STARTED_AS="$0"
 exec "$node" --conditions=@radondb/source --disable-warning=ExperimentalWarning \
-  --require="$root/bin/installed.cjs" "$root/cli/src/$entry" "$@"
+  --require="$root/bin/installed.cjs" "$root/bin/start.cjs" "$entry" "$@"

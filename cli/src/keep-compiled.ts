@@ -7,5 +7,9 @@ import { userCacheDir } from '@radondb/binaries/cache';
  * can be kept, it just takes longer.
  */
 export function keepCompiled(env: NodeJS.ProcessEnv): void {
-  enableCompileCache(join(userCacheDir(env), 'compiled'));
+  try {
+    enableCompileCache(join(userCacheDir(env), 'compiled'));
+  } catch {
+    // A user without HOME and without an entry in /etc/passwd has no cache.
+  }
 }

@@ -6,10 +6,6 @@
  */
 import { keepCompiled } from './keep-compiled.ts';
 
-const { env } = process;
-keepCompiled(env);
-const { complete } = await import('./completion/complete.ts');
-const { createProgram } = await import('./program.ts');
-const { processTerminal } = await import('./terminal.ts');
-const context = { env, terminal: processTerminal(env), isPlugin: true };
-process.stdout.write(await complete(context, createProgram(context), process.argv.slice(2)));
+keepCompiled(process.env);
+const { start } = await import('./start.ts');
+await start('kubectl-complete');

@@ -25,7 +25,7 @@ export class Installation {
   readonly #home = join(this.folder, 'home');
   readonly #prefix = join(this.folder, 'prefix');
   readonly #logs = join(this.folder, 'npm-logs');
-  readonly #env: NodeJS.ProcessEnv;
+  readonly env: NodeJS.ProcessEnv;
   readonly #guard: CleanUpGuard;
 
   constructor() {
@@ -35,7 +35,7 @@ export class Installation {
     );
     const path = (process.env['PATH'] ?? '').split(delimiter);
     const hostPath = path.filter((it) => !it.includes('node_modules'));
-    this.#env = {
+    this.env = {
       ...Object.fromEntries(inherited),
       HOME: this.#home,
       RADONDB_MYSQL_SOURCES: 'none',
@@ -51,18 +51,18 @@ export class Installation {
       npm_config_prefer_offline: 'true',
     };
     // Only the MySQL download is shared, because it takes minutes and has tests of its own.
-    const [shared, own] = [userCacheDir(process.env), userCacheDir(this.#env)];
+    const [shared, own] = [userCacheDir(process.env), userCacheDir(this.env)];
     mkdirSync(own, { recursive: true });
     for (const name of existsSync(shared) ? readdirSync(shared) : [])
       if (/^(mysql|series)-/.test(name)) symlinkSync(join(shared, name), join(own, name));
     const down = [join(this.#prefix, 'bin/radondb'), 'down', '--delete'];
-    this.#guard = new CleanUpGuard(this.folder, down, this.#env);
+    this.#guard = new CleanUpGuard(this.folder, down, this.env);
   }
 
   /** Standard output of a command that must succeed. */
   async run(command: readonly string[], cwd = '/'): Promise<string> {
     const [file = '', ...args] = command;
-    const options = { cwd, env: this.#env, timeout: 600_000 };
+    const options = { cwd, env: this.env, timeout: 600_000 };
     return (await promisify(execFile)(file, args, options)).stdout;
   }
 

@@ -1,7 +1,7 @@
 /** The bundler configuration for images and local clusters. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Plugin } from 'esbuild';
+import type { Metafile, Plugin } from 'esbuild';
 import { AGENT_PROGRAMS, type Program } from './programs.ts';
 
 export interface Bundle {
@@ -16,7 +16,7 @@ export interface Bundle {
 }
 
 /** In an installed package, only Node's resolver can find the workspaces (bin/installed.cjs). */
-const WORKSPACES: Plugin = {
+export const WORKSPACES: Plugin = {
   name: 'workspaces',
   setup(builder) {
     builder.onResolve({ filter: /^@radondb\// }, ({ path }) => ({
@@ -73,8 +73,7 @@ export async function bundleProgram(root: string, program: Program): Promise<Bun
   });
   const [output] = outputFiles;
   if (output === undefined) throw new Error(`esbuild produced no output for ${program.source}`);
-  // esbuild appends import attributes to the path.
-  const inputs = Object.keys(metafile.inputs).map((it) => it.replace(/ with \{.*\}$/, ''));
+  const inputs = inputsOf(metafile);
   const folders = inputs.flatMap((path) => packageFolder(path) ?? []);
   return {
     program,
@@ -82,6 +81,11 @@ export async function bundleProgram(root: string, program: Program): Promise<Bun
     packages: [...new Set(folders)].toSorted(),
     inputs,
   };
+}
+
+/** esbuild appends import attributes to the paths. */
+export function inputsOf(metafile: Metafile): readonly string[] {
+  return Object.keys(metafile.inputs).map((it) => it.replace(/ with \{.*\}$/, ''));
 }
 
 /** `node_modules/a/node_modules/@b/c/index.js` → `node_modules/a/node_modules/@b/c` */

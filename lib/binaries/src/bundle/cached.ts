@@ -66,7 +66,7 @@ export async function writeBundles(
 /**
  * These decide how imports are resolved: each package.json above an input, and what npm installed.
  */
-function withManifests(inputs: readonly string[]): readonly string[] {
+export function withManifests(inputs: readonly string[]): readonly string[] {
   const all = new Set([...inputs, 'package.json', 'node_modules/.package-lock.json']);
   for (const input of inputs)
     for (let folder = dirname(input); folder !== dirname(folder); folder = dirname(folder))
@@ -96,7 +96,7 @@ async function findEntry(
   return null;
 }
 
-async function addEntry(path: string, entry: Buffer): Promise<void> {
+export async function addEntry(path: string, entry: Buffer): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await replace(path, entry);
   for (const old of (await lastUsedFirst(dirname(path))).slice(ENTRIES_PER_PROGRAM))
