@@ -98,5 +98,7 @@ function evaluate({ code, map, cachedData }) {
 }
 
 // As with a top-level await, a command that is left waiting for nothing does not report success.
-process.exitCode = 13;
+process.once('exit', () => {
+  process.exitCode ??= 13;
+});
 void main();

@@ -166,7 +166,7 @@ test('the three real commands are cached, and answer as their sources do', async
   await untilCached(env.XDG_CACHE_HOME, () => output([join(ROOT, 'bin/radondb'), '-V'], env));
   for (const [name, argument, expected] of [
     ['radondb', '--help', /^Usage: radondb/],
-    ['kubectl-radondb', '--help', /^Usage: kubectl radondb/],
+    ['kubectl-radondb', 'help', /^Usage: kubectl radondb/],
     ['kubectl_complete-radondb', 'swi', /^switchover/],
   ] as const) {
     const command = [join(ROOT, 'bin', name), argument];

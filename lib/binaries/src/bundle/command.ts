@@ -66,7 +66,7 @@ export async function bundleCommand(root: string): Promise<CommandBundle> {
     metafile: true,
     logOverride: { 'empty-import-meta': 'error' },
     logLevel: 'silent',
-  }).finally(stop);
+  }).finally(() => void stop());
   const [map, code] = outputFiles;
   if (map === undefined || code === undefined) throw new Error('esbuild produced no output');
   const configuration = ['bundle', 'cached', 'command'].map(
