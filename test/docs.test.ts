@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { CLUSTER_CONDITIONS } from '@radondb/api/status';
 import { surfaceOf } from './compatibility/surface.ts';
 
 const ROOT = join(import.meta.dirname, '..');
@@ -90,3 +91,12 @@ for (const [page, names] of [
     assert.deepEqual(missing, []);
   });
 }
+
+test('docs/reference/metrics.md lists the conditions that the controller exports', () => {
+  const text = read('docs/reference/metrics.md');
+  const exported = Object.keys(CLUSTER_CONDITIONS).filter((it) => CLUSTER_CONDITIONS[it].metric);
+  assert.deepEqual(
+    exported.filter((type) => !text.includes(`\`${type}\``)),
+    [],
+  );
+});
