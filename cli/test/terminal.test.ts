@@ -80,6 +80,6 @@ test('no command writes to the terminal by itself', () => {
     globSync('**/*.ts', { cwd })
       .filter((file) => writes.test(readFileSync(`${cwd}/${file}`, 'utf8')))
       .toSorted(),
-    ['kubectl-complete.ts', 'unread-output.ts'],
+    ['unread-output.ts'],
   );
 });
