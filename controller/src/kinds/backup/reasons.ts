@@ -1,5 +1,6 @@
 import { NOT_ADOPTED } from '@radondb/api/v1';
 
+/** The reasons of backups. A failed Backup has one of `JOB_FAILURE_REASONS`. */
 export const BACKUP_REASONS = Object.freeze({
   clusterNotFound: 'ClusterNotFound',
   notConfigured: 'BackupNotConfigured',

@@ -1,3 +1,4 @@
+/** Reasons are a stable API. The comment on a reason starts with the conditions that use it. */
 export const CONTROLLER_REASONS = Object.freeze({
   /** ConfigApplied, PendingRestart: all members run with what the spec says. */
   allCurrent: 'AllCurrent',
