@@ -66,6 +66,15 @@ export function describeNamespaceProtection(
       const cluster = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata, spec };
       await mustSucceed(plane, ['create', '-f', '-'], JSON.stringify(cluster));
     };
+    /**
+     * The API server fills the cache of a kind when it is first listed, which the controller does in an installation.
+     * With an empty cache, the cleanup of a deleted CRD fails, and its next attempt can be five minutes later.
+     */
+    const deleteCrds = async (): Promise<void> => {
+      const kinds = await run('get', 'crd', '-o', 'jsonpath={.items[*].metadata.name}');
+      await run('get', kinds.replaceAll(' ', ','), '--all-namespaces');
+      await run('delete', 'crd', '--all');
+    };
     const PROTECTED = { deletionProtection: true };
     const LIFTED = { spec: { deletionProtection: false } };
 
@@ -151,7 +160,7 @@ export function describeNamespaceProtection(
       await refusal('shop');
       await patch('going', 'orders', { metadata: { finalizers: null } });
       await run('annotate', 'crd', '--all', 'radondb.com/allow-deletion=true');
-      await run('delete', 'crd', '--all');
+      await deleteCrds();
       await becomesDeletable('shop');
       await applyKinds(plane);
       await create('shop', 'again', PROTECTED);
@@ -162,7 +171,7 @@ export function describeNamespaceProtection(
     it('blocks nothing if the policy is installed before the CRDs, and protects after them', async () => {
       await run('delete', '-f', POLICIES);
       await becomesDeletable('shop');
-      await run('delete', 'crd', '--all');
+      await deleteCrds();
       await run('apply', '-f', POLICIES);
       // The policy for CRDs was applied last, so it shows when all of them hold.
       await run('apply', '--server-side', '-f', `${MANIFESTS}crds/backups.yaml`);
