@@ -99,7 +99,10 @@ function defaultStatefulSet(set: KubeObject): void {
     ['spec.persistentVolumeClaimRetentionPolicy.whenScaled', 'Retain'],
   ]);
   if (valueAt(set, ['spec', 'updateStrategy', 'type']) === 'RollingUpdate') {
-    fill(set, [['spec.updateStrategy.rollingUpdate.partition', 0]]);
+    fill(set, [
+      ['spec.updateStrategy.rollingUpdate.partition', 0],
+      ['spec.updateStrategy.rollingUpdate.maxUnavailable', 1],
+    ]);
   }
   defaultPodSpec(valueAt(set, ['spec', 'template', 'spec']));
   for (const claim of recordsIn(valueAt(set, ['spec', 'volumeClaimTemplates']))) {

@@ -60,27 +60,10 @@ function validateImmutableData(object: KubeObject, old: KubeObject): FieldError[
     .map((key) => forbiddenField(key, why));
 }
 
-const MUTABLE_SET_FIELDS = new Set([
-  'replicas',
-  'ordinals',
-  'template',
-  'updateStrategy',
-  'revisionHistoryLimit',
-  'persistentVolumeClaimRetentionPolicy',
-  'minReadySeconds',
-]);
-
 function validateStatefulSetUpdate(object: KubeObject, old: KubeObject): FieldError[] {
-  const before = isObject(old['spec']) ? old['spec'] : {};
-  const after = isObject(object['spec']) ? object['spec'] : {};
-  const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
-  const changed = [...keys].some(
-    (key) => !MUTABLE_SET_FIELDS.has(key) && !deepEqual(before[key], after[key]),
+  return ['selector', 'volumeClaimTemplates', 'serviceName', 'podManagementPolicy'].flatMap((key) =>
+    immutable(object, old, ['spec', key]),
   );
-  if (!changed) return [];
-  const why =
-    "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
-  return [forbiddenField('spec', why)];
 }
 
 function validateSelector(object: KubeObject): FieldError[] {
