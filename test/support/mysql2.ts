@@ -1,5 +1,7 @@
 /** The driver as tests use it. Without TLS, it fetches the RSA key of a server only if asked to. */
-import driver, { type ConnectionOptions, type PoolOptions } from 'mysql2/promise';
+import { once } from 'node:events';
+import callbacks from 'mysql2';
+import driver, { type Connection, type ConnectionOptions, type PoolOptions } from 'mysql2/promise';
 
 export type * from 'mysql2/promise';
 
@@ -8,8 +10,13 @@ const trusting = <T extends object>(options: T | string) => ({
   ...(typeof options === 'string' ? { uri: options } : options),
 });
 
-export const createConnection = (options: ConnectionOptions | string) =>
-  driver.createConnection(trusting(options));
+export async function createConnection(options: ConnectionOptions | string): Promise<Connection> {
+  // A handshake that is cut can fail twice, and the driver's promise listens only once.
+  const ignore = () => {};
+  const core = callbacks.createConnection(trusting(options)).on('error', ignore);
+  await once(core, 'connect');
+  return core.off('error', ignore).promise();
+}
 
 export const createPool = (options: PoolOptions) => driver.createPool(trusting(options));
 
