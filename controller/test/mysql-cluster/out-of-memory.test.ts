@@ -51,7 +51,7 @@ test('only the failover that the kill caused names it, and only once', () => {
     { from: 'demo-1' },
     { kind: 'switchover' },
     { noticedAt: time(110) },
-    { noticedAt: time(60) },
+    { noticedAt: time(30) },
   ];
   const status = withOomCauses({
     ...plan({ terminated: KILLED }).fields,
@@ -65,4 +65,10 @@ test('only the failover that the kill caused names it, and only once', () => {
   );
   assert.equal(status.lastFailover.cause, named);
   assert.deepEqual(withOomCauses(status), status);
+});
+
+test('a failover names the kill that ended a long stall', () => {
+  const failovers = [{ kind: 'failover', from: 'demo-0', noticedAt: time(80), cause: 'silent' }];
+  const status = withOomCauses({ ...plan({ terminated: KILLED }).fields, failovers });
+  assert.equal(status.failovers[0].cause, 'silent (demo-0 ran out of memory)');
 });

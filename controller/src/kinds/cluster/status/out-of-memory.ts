@@ -14,8 +14,8 @@ type Seen = Pick<Observation, 'cluster' | 'objects' | 'reports' | 'nowMs'>;
 const MAX_LISTED = 10;
 const REPORT_FOR_MS = 3_600_000;
 const KILLED_EXIT_CODE = 137;
-/** A member stalls before it is killed, and the kernel then needs time to free its memory. */
-const OUTAGE_BEFORE_KILL_MS = 10_000;
+/** A member stalls while the kernel reclaims its page cache, on a busy node for tens of seconds. */
+const OUTAGE_BEFORE_KILL_MS = 60_000;
 /** The status of a pod has whole seconds, and the clocks of the nodes differ. */
 const TOLERANCE_MS = 3_000;
 
