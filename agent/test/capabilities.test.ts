@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CAPABILITIES, membersLacking } from '@radondb/api/agent-protocol';
 import { Cluster } from '../src/cluster/cluster.ts';
-import { ENTRY_CAPABILITIES, encodeEntry } from '../src/core/entry-codec.ts';
+import { ENTRY_CAPABILITIES, encodeEntry, encodeState } from '../src/core/entry-codec.ts';
 
 const NEWER = { capabilities: [...CAPABILITIES, 'future'] };
 
@@ -55,4 +55,22 @@ test('only the six original kinds of entry count as readable by every agent', ()
     .filter(([, capability]) => membersLacking(capability, ['released'], () => ({})).length === 0)
     .map(([kind]) => kind);
   assert.deepEqual(base, ['found', 'revoke', 'elect', 'open', 'members', 'settings']);
+});
+
+test('a voter that was removed is awaited only until it has left', () => {
+  const { cluster } = aCluster({ a: NEWER, b: NEWER, learner: NEWER });
+  const apply = (entry) => {
+    const result = cluster.stateMachine.apply({ index: 2, term: 1, data: encodeEntry(entry) });
+    assert.equal(result.reason, null);
+  };
+  const addresses = (...names) => names.map((name, raftId) => ({ name, raftId, host: name }));
+  const readers = [{ name: 'reader', raftId: 9, host: 'reader', delaySeconds: 0 }];
+  apply({ kind: 'settings', version: 1, members: addresses('a', 'b', 'c', 'joiner'), readers });
+  assert.deepEqual(cluster.lacking('future'), ['c', 'joiner', 'reader']);
+  apply({ kind: 'settings', version: 2, members: addresses('a', 'b') });
+  assert.deepEqual(cluster.lacking('future'), ['c']);
+
+  const config = { version: 2, voters: ['a', 'b'], w: 1 };
+  cluster.stateMachine.restore(encodeState({ ...cluster.state, config }));
+  assert.deepEqual(cluster.lacking('future'), []);
 });

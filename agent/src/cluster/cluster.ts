@@ -93,7 +93,9 @@ export class Cluster {
   *#recipients(): Iterable<string> {
     const { config, settings } = this.#state;
     yield* config.voters;
-    for (const { name } of settings?.directory ?? []) yield name;
+    // Not `settings.directory`, which keeps a removed voter until the next change of the settings.
+    yield* settings?.wanted ?? [];
+    for (const { name } of settings?.readers ?? []) yield name;
     for (const { id, context } of this.#raft?.status().members ?? []) yield context ?? String(id);
   }
 
