@@ -52,7 +52,10 @@ async function dryRun(
   items: readonly Record<string, unknown>[],
 ): Promise<Answers> {
   const args = ['apply', '--dry-run=server', '-n', namespace, '-f', '-'];
-  const { stdout, stderr } = await kubectl(target, args, { stdin: documents(items) });
+  // It sends hundreds of requests, and prints the refusals only at its end.
+  const options = { stdin: documents(items), timeoutMs: 600_000 };
+  const { code, stdout, stderr } = await kubectl(target, args, options);
+  assert.notEqual(code, null, 'kubectl apply timed out');
   const answers = new Map<string, readonly string[]>();
   for (const [, kind, name] of stdout.matchAll(/^(\w+)\.radondb\.com\/(\S+) /gm)) {
     answers.set(`${kind}/${name}`, []);
