@@ -15,7 +15,8 @@ export async function createConnection(options: ConnectionOptions | string): Pro
   const ignore = () => {};
   const core = callbacks.createConnection(trusting(options)).on('error', ignore);
   await once(core, 'connect');
-  return core.off('error', ignore).promise();
+  // Like the driver's promise, it ignores the loss of a connection that is idle.
+  return core.off('error', ignore).once('error', ignore).promise();
 }
 
 export const createPool = (options: PoolOptions) => driver.createPool(trusting(options));
