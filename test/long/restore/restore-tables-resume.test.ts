@@ -83,6 +83,10 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
       markScratch: async (value) => void marks.push(value),
     });
   };
+  const interruptCopy = async (table) => {
+    const insert = new RegExp(`^INSERT .*INTO .radondb-restore-new...${table}. `);
+    assert.equal(await run((sql) => insert.test(sql)), null, 'The copy was not interrupted');
+  };
   const said = async () =>
     (await withRecord((it) => it.read('state'))).state.value.lines.map((it) => it.text).join('\n');
   const kept = async () => (await servers.live("SHOW TABLES FROM shop LIKE 'radondb~2%'")).flat();
@@ -162,7 +166,7 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
 
   it('does not copy again after an interruption of hours', async () => {
     await record(TABLE);
-    await run((sql) => /^INSERT INTO `radondb-restore-new`/.test(sql));
+    await interruptCopy('t');
     await age(2);
     assert.match((await run()).failure.message, /could not work .* more than an hour/);
     await assertState('0,0');
@@ -250,7 +254,7 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
     await servers.scratch('CREATE DATABASE two', 'CREATE TABLE two.u (id INT KEY) SELECT 5 AS id');
     const wanted = wantedByDatabase({ table: ['shop.t', 'two.u'], suffix: '_old' });
     await record(TABLE, { wanted });
-    await run((sql) => /^INSERT INTO `radondb-restore-new`.`u`/.test(sql));
+    await interruptCopy('u');
     assert.deepEqual(await run(), { keepsScratch: false });
     assert.deepEqual((await said()).match(/into `\w+`/g), ['into `shop_old`', 'into `two_old`']);
     assert.deepEqual(await servers.live('DROP DATABASE shop_old', 'TABLE two_old.u'), [['5']]);
@@ -258,8 +262,7 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
 
   it('fails after five interrupted copies', async () => {
     await record(TABLE);
-    for (let at = 0; at < 5; at += 1)
-      await run((sql) => /^INSERT INTO `radondb-restore-new`/.test(sql));
+    for (let at = 0; at < 5; at += 1) await interruptCopy('t');
     assert.match((await run()).failure.message, /interrupted 5 times/);
     await assertState('0,0');
   });
