@@ -298,7 +298,8 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
   });
 
   it('does not start a channel that a replay has left', async (t) => {
-    const channel = "FOR CHANNEL 'restore'";
+    // The link would remove a channel with the replay's own name during the test.
+    const channel = "FOR CHANNEL 'left'";
     await standbyAdmin.query(`CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1' ${channel}`);
     t.after(async () => {
       await standbyAdmin.query(`STOP REPLICA ${channel}`);
