@@ -1,7 +1,7 @@
 /** Decides when the general log is needed for audited accounts, and ends sessions that it misses. */
 import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { endSessions, listSessions } from '@radondb/mysql/accounts';
-import { MysqlUnreachableError, type Session } from '@radondb/mysql/client';
+import type { Session } from '@radondb/mysql/client';
 import { tickOrThrow } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
@@ -13,6 +13,7 @@ import {
   accountAuditOf,
   LINGER_MS,
 } from '../mysqld/account-audit.ts';
+import { ignoreServerDown } from './server-down.ts';
 import { DROPPED, originOf, writerOf } from './ship-logs.ts';
 import type { BackgroundTask, MemberView } from './task.ts';
 
@@ -71,11 +72,7 @@ export const auditAccounts: BackgroundTask = {
     };
     for (;;) {
       await tickOrThrow(EVERY_MS, signal);
-      if (view.mysqldPid() !== null)
-        await sql.use(use, check).catch((error: unknown) => {
-          // The member reports a mysqld that does not answer.
-          if (!(error instanceof MysqlUnreachableError)) throw error;
-        });
+      if (view.mysqldPid() !== null) await sql.use(use, check).catch(ignoreServerDown);
       audit.isOn = isExpected(audit) || (audit.accounts?.byUser.size ?? 0) > 0;
       writerOf(context).write(batcher.take(clock.monotonicMs()), clock.unixMs());
     }

@@ -10,8 +10,8 @@ import {
   requireAcknowledgers,
   type StoredPolicy,
 } from '@radondb/mysql/accounts';
-import { MysqlUnreachableError } from '@radondb/mysql/client';
 import { tickOrThrow } from '@radondb/runtime';
+import { ignoreServerDown } from './server-down.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 
 const INTERVAL_MS = { used: 1_000, unused: 2_000 } as const;
@@ -44,9 +44,7 @@ export function expiredAccounts(): readonly BackgroundTask[] {
         if (view.health(config.member)?.health.mysqld !== 'up') continue;
         await shutOut(context, { signal, keep: false }).then(
           (expiry) => (isUsed = expiry.isUsed),
-          (error: unknown) => {
-            if (!(error instanceof MysqlUnreachableError)) throw error;
-          },
+          ignoreServerDown,
         );
       }
     },

@@ -2,18 +2,14 @@
 import { link, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { LogSettings } from '@radondb/api/logs';
-import {
-  MysqlStatementError,
-  MysqlUnreachableError,
-  only,
-  type Session,
-} from '@radondb/mysql/client';
+import { MysqlStatementError, only, type Session } from '@radondb/mysql/client';
 import { anySignal, tickOrThrow } from '@radondb/runtime';
 import { untilEnabled } from '../config/until-enabled.ts';
 import { statIfExists } from '../logs/file-tail.ts';
 import { type LogTable, tableFiles } from '../logs/log-files.ts';
 import { countUnread } from '../logs/query-logs.ts';
 import { accountAuditOf } from '../mysqld/account-audit.ts';
+import { ignoreServerDown } from './server-down.ts';
 import { DROPPED, originOf, writerOf } from './ship-logs.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 
@@ -70,10 +66,7 @@ export function rotateQueryLogs(rotateBytes: number = ROTATE_BYTES): BackgroundT
       };
       for (;;) {
         await tickOrThrow(EVERY_MS, signal);
-        await round().catch((error: unknown) => {
-          // The member reports a mysqld that does not answer.
-          if (!(error instanceof MysqlUnreachableError)) throw error;
-        });
+        await round().catch(ignoreServerDown);
       }
     },
   };
