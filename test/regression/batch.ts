@@ -35,6 +35,13 @@ export class Batch {
     await demo.ok('backup', 'create', 'demo', '--no-verify', '--name', 'before');
   }
 
+  /** The command returns when the standby follows, which can be before the last member has restarted. */
+  async pairStandby(): Promise<void> {
+    await this.command('site', 'pair', 'demo', '--peer-site', 'west');
+    const isDone = ({ type, status }) => /^(Ready|ConfigApplied)$/.test(type) && status === 'True';
+    await this.demo.until('the rolling restart', (it) => it.conditions.filter(isDone).length === 2);
+  }
+
   /** With the account of the member's agent. The default is the primary. */
   async loginOf(cluster = 'demo', member?: string): Promise<Login> {
     const { primary, members } = await this.demo.status(cluster);

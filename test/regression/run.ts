@@ -38,8 +38,7 @@ export async function runBatch(files: TestFile[], paths: Path[], seed: number) {
       paths.some((it) => it === 'rewind' || it === 'clone') ? 3 : 2,
       paths.includes('proof'),
     );
-    if (paths.includes('standby'))
-      await batch.command('site', 'pair', 'demo', '--peer-site', 'west');
+    if (paths.includes('standby')) await batch.pairStandby();
     const workload = await runWorkload(batch, files, paths.includes('rewind'), seed);
     say(`${workload.succeeded} of ${workload.statements} statements have succeeded`);
     const source = await batch.contents();
