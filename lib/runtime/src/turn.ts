@@ -21,6 +21,11 @@ export class Bell {
     this.#waiter?.();
   }
 
+  /** Forgets the rings so far, so that only a later one ends the next wait. */
+  clear(): void {
+    this.#rung = false;
+  }
+
   /** Like `wait`, for periodic work: the time limit is that of the function `tick`. */
   async tick(periodMs: number, signal: AbortSignal): Promise<void> {
     if (!this.#rung && !signal.aborted)

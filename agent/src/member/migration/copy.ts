@@ -63,6 +63,7 @@ async function keepCopying(
   let logged: string | undefined;
   for (;;) {
     signal.throwIfAborted();
+    migration.changed.clear();
     const { settings } = migration;
     let waitMs = CHECK_AGAIN_MS;
     try {
