@@ -12,8 +12,10 @@ function aSite(self, spec = {}, status = {}) {
   const sites = { self, peer, active: 'east', term: 4, ...spec };
   const statusOf = ({ active, term }, more) => ({
     conditions: [{ type: 'Available', status: active === self ? 'True' : 'False' }],
+    members: [{ name: 'shop-0', state: active === self ? 'primary' : 'following' }],
     sites: {
       role: active === self ? 'Active' : 'Standby',
+      lead: 'shop-0',
       active,
       term,
       link: 'Up',
@@ -41,6 +43,31 @@ test('a switch gives both sites the next term and removes earlier requests', asy
   const both = [aSite('east'), aSite('west')];
   await switchSites(both, { to: 'west', ...WAIT });
   for (const { patches } of both) assert.deepEqual(patches, [change({ active: 'west', term: 5 })]);
+});
+
+test('a switch returns when the former active site replicates, so the next command is not refused', async () => {
+  const [east, west] = [aSite('east'), aSite('west')];
+  const { get } = east.access.client;
+  const stages = [
+    ['following', undefined],
+    ['following', undefined],
+    ['catching-up', 'link'],
+    ['following', 'link'],
+  ];
+  east.access.client.get = async () => {
+    const cluster = await get();
+    [cluster.status.members[0].state, cluster.status.sites.via] = stages.shift();
+    return cluster;
+  };
+  await switchSites([east, west], { to: 'west', ...WAIT, waitMs: 60_000 });
+  assert.deepEqual(stages, []);
+});
+
+test('a switch succeeds although the former active site does not replicate', async () => {
+  const [east, west] = [aSite('east'), aSite('west')];
+  const { cluster } = aSite('east', {}, { active: 'west', term: 5, link: 'Down', via: undefined });
+  east.access.client.get = async () => cluster;
+  assert.match(await switchSites([east, west], { to: 'west', ...WAIT }), /west accepts writes/);
 });
 
 test('a switch that only one site has received is completed in its term', async () => {

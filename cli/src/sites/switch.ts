@@ -17,6 +17,7 @@ import type { Site } from './peer.ts';
 
 /** The link normally carries the token within milliseconds. */
 const CARRY_TOKEN_AFTER_MS = 5_000;
+const REPLICATES_WITHIN_MS = 15_000;
 
 interface Request {
   readonly to: string;
@@ -56,7 +57,15 @@ export async function switchSites(both: readonly [Site, Site], request: Request)
     ...wait,
     isDone: ({ status }) => status?.sites?.role === 'Standby' && status.sites.term >= term,
   });
+  // The switch is complete. The new standby refuses operations until it has begun to replicate.
+  const endMs = performance.now() + Math.min(REPLICATES_WITHIN_MS, wait.waitMs / 2);
+  await awaitSite(source, { ...wait, isDone: (it) => replicates(it) || performance.now() > endMs });
   return `${source.sites.self} → ${to}, term ${term}. ${to} accepts writes, and ${source.sites.self} is its standby`;
+}
+
+function replicates({ status }: Site['cluster']): boolean {
+  const lead = status?.members?.find(({ name }) => name === status.sites?.lead);
+  return status?.sites?.via === 'link' && lead?.state === 'following';
 }
 
 async function confirmNewerSeries(source: Site, target: Site, request: Request): Promise<void> {
