@@ -67,7 +67,7 @@ async function examine(
   const { checkEngines } = await import('../doctor/check-engines.ts');
   return [
     ...base,
-    ...(await checkWebhook(access)),
+    ...(await checkWebhook(access, isBox)),
     ...(isBox ? [] : await checkStorage(access, clusters, namespace)),
     ...(isBox ? [] : await checkRights(access)),
     ...agents,

@@ -27,7 +27,11 @@ const APPLY = 'kubectl apply -k manifests, or the overlay that you have installe
 const IS_CONTROLLER_THERE = 'the controller writes and renews it: see the check controller';
 const SOON_MS = 7 * 86_400_000;
 
-export async function checkWebhook(access: KubeAccess): Promise<readonly Finding[]> {
+/** @param isLocal `npm start`, where `spec.deletionProtection` has no effect */
+export async function checkWebhook(
+  access: KubeAccess,
+  isLocal: boolean,
+): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const resource of CONFIGURATIONS) {
     const found = await readObject(access, CHECK, resource, { name: NAME });
@@ -37,7 +41,7 @@ export async function checkWebhook(access: KubeAccess): Promise<readonly Finding
     const message = `There is no ${resource.kind} ${NAME}: specs are validated only by the CRDs.`;
     findings.push(warning(CHECK, message, APPLY));
   }
-  for (const [name, what] of POLICIES) {
+  for (const [name, what] of isLocal ? [] : POLICIES) {
     if ((await readObject(access, CHECK, BINDINGS, { name })).is !== 'missing') continue;
     const message = `The policy ${name} is not installed, so ${what} can be deleted despite spec.deletionProtection.`;
     findings.push(warning(CHECK, message, APPLY));
