@@ -123,15 +123,17 @@ test('a healthy cluster is left alone', { skip }, async (t) => {
   });
 
   await during('while clients use every connection of every member', async () => {
+    // The sessions stay open: any other privileged client can take the one reserved connection.
+    const admins = [];
     for (const member of members) {
-      await admin(member, 'SET GLOBAL max_connections = 30');
+      admins.push(await admin(member, 'SET GLOBAL max_connections = 30'));
       const fill = async () => {
         for (;;) await client(member);
       };
       await assert.rejects(fill, { errno: TOO_MANY_CONNECTIONS });
     }
     await hold();
-    for (const member of members) await admin(member, 'SET GLOBAL max_connections = 500');
+    for (const session of admins) await run(session, 'SET GLOBAL max_connections = 500');
   });
 
   await during('while slow reads use all of innodb_thread_concurrency', async (primary) => {
