@@ -188,7 +188,7 @@ describe('a fence', { skip }, () => {
     there.destroy();
   });
 
-  it('is not in the way of the agent when clients have taken every connection: the admin port is not counted', async () => {
+  it('is not in the way of the agent when clients have taken every connection: the admin port is never refused', async () => {
     await admin.query('SET GLOBAL max_connections=1');
     const taken: Connection[] = [];
     await assert.rejects(
@@ -199,6 +199,14 @@ describe('a fence', { skip }, () => {
     );
     await (await adminOf(sandbox, a)).end();
     for (const connection of taken) connection.destroy();
+    await admin.query('SET GLOBAL max_connections=50');
+  });
+
+  it('counts the sessions of the admin port towards max_connections', async () => {
+    await admin.query('SET GLOBAL max_connections=10');
+    const admins = await Promise.all(Array.from({ length: 10 }, () => adminOf(sandbox, a)));
+    await assert.rejects(client(), { errno: 1040 });
+    await Promise.all(admins.map((connection) => connection.end()));
     await admin.query('SET GLOBAL max_connections=50');
   });
 });

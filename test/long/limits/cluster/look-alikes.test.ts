@@ -123,7 +123,7 @@ test('a healthy cluster is left alone', { skip }, async (t) => {
   });
 
   await during('while clients use every connection of every member', async () => {
-    // The sessions stay open: any other privileged client can take the one reserved connection.
+    // The sessions stay open: one more session of the agent takes the one reserved connection.
     const admins = [];
     for (const member of members) {
       admins.push(await admin(member, 'SET GLOBAL max_connections = 30'));
