@@ -11,7 +11,7 @@ const here = (name: string): string => fileURLToPath(new URL(name, import.meta.u
 const NODE = [process.execPath, '--conditions=@radondb/source'];
 
 /**
- * Builds the Go program, which goes with this process; needs Go 1.26, and fetches its modules the
+ * Builds the Go program, which goes with this process; needs Go 1.27, and fetches its modules the
  * first time. Returns its path.
  */
 export function buildPeers(): string {

@@ -1,7 +1,7 @@
 // The programs of Kubernetes that the tests run, pinned. Nothing here is a part of the product.
 module radondb-mysql-kubernetes/tools/kube
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	go.etcd.io/etcd/server/v3

@@ -25,7 +25,7 @@ import { formatReport } from './report/table.ts';
 const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--gitops] [--minio] [--mysql-SERIES] [--json]
   --fetch        fetch a missing MySQL into the user's cache
   --kube         build a missing etcd, kube-apiserver, kube-controller-manager, kubectl and helm into the user's
-                 cache (Go 1.26; minutes, once)
+                 cache (Go 1.27; minutes, once)
   --nodes        the same for what npm run nodes needs
   --kube-all     the same for every program of Kubernetes in the table
   --gitops       the same for Argo CD, Flux's kustomize-controller and Velero
@@ -100,7 +100,7 @@ async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<nu
     ({ name, state }) => KUBE.some((it) => it === name) && !state.found,
   );
   if (isKubeMissing && !args.includes('--json')) {
-    process.stdout.write(`${BUILD_COMMAND} builds ${KUBE.join(', ')} (Go 1.26; minutes, once).\n`);
+    process.stdout.write(`${BUILD_COMMAND} builds ${KUBE.join(', ')} (Go 1.27; minutes, once).\n`);
   }
   return report.parts.some((part) => part.isRequired && !part.state.found) ? 1 : 0;
 }

@@ -1,7 +1,7 @@
 // containerd, pinned. A module of its own: it is made for other versions of Kubernetes' libraries.
 module radondb-mysql-kubernetes/tools/kube/containerd
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/containerd/containerd/v2/cmd/containerd

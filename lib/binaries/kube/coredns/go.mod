@@ -1,7 +1,7 @@
 // CoreDNS, pinned. A module of its own: it is made for other versions of Kubernetes' libraries.
 module radondb-mysql-kubernetes/tools/kube/coredns
 
-go 1.26.0
+go 1.27.0
 
 tool radondb-mysql-kubernetes/tools/kube/coredns
 

@@ -2,7 +2,7 @@
 // Go ignores the replacements of a dependency, so they are repeated here.
 module radondb-mysql-kubernetes/tools/kube/gitops
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/fluxcd/kustomize-controller

@@ -1,7 +1,7 @@
 // Helm, pinned. A module of its own: it is made for other versions of Kubernetes' libraries.
 module radondb-mysql-kubernetes/tools/kube/helm
 
-go 1.26.0
+go 1.27.0
 
 tool helm.sh/helm/v4/cmd/helm
 

@@ -10,7 +10,7 @@ export type Stamp = {
   readonly part: KubePartName;
   /** The pinned version that it was built from. */
   readonly version: string;
-  /** The Go that built it: `go1.26.8`. */
+  /** The Go that built it: `go1.27.5`. */
   readonly go: string;
 };
 

@@ -6,7 +6,7 @@ import type { KubePartName } from './parts.ts';
 /** The Go toolchain and its build cache. */
 export type Go = {
   readonly file: string;
-  /** `go1.26.8` */
+  /** `go1.27.5` */
   readonly version: string;
   readonly buildCache: string;
   readonly env: NodeJS.ProcessEnv;

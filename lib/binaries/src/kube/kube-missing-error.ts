@@ -50,12 +50,12 @@ export class KubeMissingError extends Error {
 function remedyOf(code: KubeMissingCode): string {
   switch (code) {
     case 'not-found':
-      return `Build with ${BUILD_COMMAND} (needs Go 1.26; minutes, once), ${ASSETS}.`;
+      return `Build with ${BUILD_COMMAND} (needs Go 1.27; minutes, once), ${ASSETS}.`;
     case 'env-unusable':
       return 'Correct the variable or unset it.';
     case 'go-missing':
     case 'go-unusable':
-      return `Install Go 1.26 or newer so that go is on PATH, ${ASSETS}.`;
+      return `Install Go 1.27 or newer so that go is on PATH, ${ASSETS}.`;
     case 'offline':
       return `Try again when the Go module proxy (go env GOPROXY) answers, ${ASSETS}.`;
     case 'disk-full':

@@ -109,7 +109,7 @@ test('without Go, or with one that refuses the go.mod, the message says which Go
     code: 'go-missing',
     message: /^etcd must be built, and there is no go on PATH\. Install Go 1\.26 or newer/,
   });
-  const words = 'go: go.mod requires go >= 1.26.0 (running go 1.19)';
+  const words = 'go: go.mod requires go >= 1.27.0 (running go 1.19)';
   await writeFile(join(machine.bin, 'go'), `#!/bin/sh\necho '${words}' >&2; exit 1\n`, {
     mode: 0o755,
   });

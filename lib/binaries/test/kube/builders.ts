@@ -33,7 +33,7 @@ const SAYS: Readonly<Record<keyof typeof PINNED, (version: string) => string>> =
   containerd,
   'containerd-shim-runc-v2': containerd,
   ctr: containerd,
-  coredns: (version) => `CoreDNS-${version}\nlinux/amd64, go1.26.8, `,
+  coredns: (version) => `CoreDNS-${version}\nlinux/amd64, go1.27.5, `,
   helm: (version) => `v${version}+g0a1b2c3`,
 };
 
@@ -50,7 +50,7 @@ export async function aCached(
 ): Promise<string> {
   const folder = partFolder(cacheDir, part, PINNED[part]);
   await aProgram(executableIn(folder, part), part);
-  const text = JSON.stringify({ part, version: PINNED[part], go: 'go1.26.8', ...stamp });
+  const text = JSON.stringify({ part, version: PINNED[part], go: 'go1.27.5', ...stamp });
   if (stamp !== null) await writeFile(join(folder, 'radondb-complete.json'), text);
   return executableIn(folder, part);
 }
@@ -83,7 +83,7 @@ printf '#!/bin/sh\\necho %s\\n' "'${part.says ?? 'etcd Version: 3.6.8'}'" > "$ou
   await aScript(
     join(machine.bin, 'go'),
     `case "$1" in
-env) printf 'go1.26.8\\n${machine.dir}\\n';;
+env) printf 'go1.27.5\\n${machine.dir}\\n';;
 list) echo 'go: downloading example.test/a v1.0.0' >&2; printf 'a\\nb\\nc\\n';;
 build) echo "$*" >> '${builds}'; ${part.build ?? `printf 'example.test/a\\nexample.test/b\\n' >&2; ${write}`};;
 esac`,

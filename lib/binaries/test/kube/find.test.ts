@@ -107,7 +107,7 @@ test('everything that is missing is named at once, with the command that builds 
     assert.deepEqual(error.missing, ['etcd', 'kube-apiserver']);
     assert.equal(
       error.message,
-      'etcd, kube-apiserver were not found. Build with npm run tools -- --kube (needs Go 1.26; ' +
+      'etcd, kube-apiserver were not found. Build with npm run tools -- --kube (needs Go 1.27; ' +
         'minutes, once), or set KUBEBUILDER_ASSETS to a folder with the programs.',
     );
     return true;

@@ -1,6 +1,6 @@
 module radondb.test/gh-ost
 
-go 1.26
+go 1.27.0
 
 require github.com/github/gh-ost v1.1.10
 

@@ -1,6 +1,6 @@
 module radondb.test/go-mysql
 
-go 1.26.8
+go 1.27.0
 
 require github.com/go-mysql-org/go-mysql v1.17.1
 
