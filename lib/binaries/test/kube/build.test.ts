@@ -107,13 +107,13 @@ test('without Go, or with one that refuses the go.mod, the message says which Go
     findKubeParts(['etcd'], { ...machine, env: { PATH: machine.bin }, build: 'when-missing' });
   await assert.rejects(find(), {
     code: 'go-missing',
-    message: /^etcd must be built, and there is no go on PATH\. Install Go 1\.26 or newer/,
+    message: /^etcd must be built, and there is no go on PATH\. Install Go 1\.27 or newer/,
   });
   const words = 'go: go.mod requires go >= 1.27.0 (running go 1.19)';
   await writeFile(join(machine.bin, 'go'), `#!/bin/sh\necho '${words}' >&2; exit 1\n`, {
     mode: 0o755,
   });
-  await assert.rejects(find(), { code: 'go-unusable', message: /requires go >= 1\.26\.0/ });
+  await assert.rejects(find(), { code: 'go-unusable', message: /requires go >= 1\.27\.0/ });
 });
 
 test('a build that is stopped ends go and leaves neither lock nor folder', async (t) => {
