@@ -50,7 +50,8 @@ export function client(port: number, headers = {}) {
 /** Runs the Python module of an application, without the host's packages. */
 export async function pythonModule(name: string, binding, more: object) {
   const module = name.toLowerCase();
-  await run('python3 -m venv --without-pip venv', binding.folder);
+  // .python-version in this folder selects the newest Python that Airflow supports.
+  await run(`python3 -m venv --without-pip '${binding.folder}/venv'`, import.meta.dirname);
   const command = [join(binding.folder, 'venv/bin/python'), '-m', module];
   const packages = await fetchPython(module);
   const env = () => ({
