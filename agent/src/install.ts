@@ -6,6 +6,7 @@
 import { chmod, copyFile, readdir, rename, rm, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { LIBATOMIC, loadedLibatomic, redirectLibatomic } from './libatomic.ts';
 
 const folder = process.argv[2];
 if (folder === undefined || process.argv.length > 3) {
@@ -17,7 +18,9 @@ const isLinked = process.env['RADONDB_INSTALL'] === 'link';
 const here = dirname(fileURLToPath(import.meta.url));
 // The SDKs of some backup stores, which the worker loads on demand.
 const sdks = (await readdir(here)).filter((name) => /^sdk-.+\.mjs$/.test(name));
+const libatomic = isLinked ? null : await loadedLibatomic();
 for (const [from, name, mode] of [
+  ...(libatomic === null ? [] : [[libatomic, LIBATOMIC, 0o755] as const]),
   [process.execPath, 'node', 0o755],
   [join(here, 'agent.mjs'), 'agent.mjs', 0o644],
   [join(here, 'member-proxy.mjs'), 'member-proxy.mjs', 0o644],
@@ -32,6 +35,7 @@ for (const [from, name, mode] of [
   } else {
     await copyFile(from, fresh);
     await chmod(fresh, mode);
+    if (name === 'node' && libatomic !== null) await redirectLibatomic(fresh);
   }
   await rename(fresh, join(folder, name));
 }

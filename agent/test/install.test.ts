@@ -16,7 +16,8 @@ async function aPayload(t: TestContext) {
   await mkdir(image);
   await mkdir(target);
   const program = join(image, 'install.ts');
-  await copyFile(fileURLToPath(new URL('../src/install.ts', import.meta.url)), program);
+  for (const name of ['install.ts', 'libatomic.ts'])
+    await copyFile(fileURLToPath(new URL(`../src/${name}`, import.meta.url)), join(image, name));
   await writeFile(join(image, 'agent.mjs'), 'console.log("the agent")\n');
   await writeFile(join(image, 'member-proxy.mjs'), '');
   await writeFile(join(image, 'worker.mjs'), '');
@@ -29,6 +30,7 @@ test('installs the agent and an executable Node, and can be repeated', async (t)
   for (let turn = 0; turn < 2; turn += 1) await run(process.execPath, [program, target]);
   assert.deepEqual((await readdir(target)).sort(), [
     'agent.mjs',
+    'at.so',
     'member-proxy.mjs',
     'node',
     'relay-gate.mjs',
@@ -36,8 +38,24 @@ test('installs the agent and an executable Node, and can be repeated', async (t)
   ]);
   assert.equal(await readFile(join(target, 'agent.mjs'), 'utf8'), 'console.log("the agent")\n');
   assert.equal((await stat(join(target, 'node'))).mode & 0o111, 0o111);
-  const { stdout } = await run(join(target, 'node'), [join(target, 'agent.mjs')]);
-  assert.equal(stdout, 'the agent\n');
+});
+
+test('the installed Node needs only its own copy of libatomic and what a MySQL image has', async (t) => {
+  const { program, target } = await aPayload(t);
+  await run(process.execPath, [program, target]);
+  const env = { LD_TRACE_LOADED_OBJECTS: '1' };
+  const { stdout } = await run(join(target, 'node'), [], { env });
+  const needed = stdout.match(/(?<=^\t)\S+/gm).filter((it) => !/vdso|ld-linux/.test(it));
+  assert.deepEqual(needed.sort(), [
+    '/radondb/at.so',
+    'libc.so.6',
+    'libdl.so.2',
+    'libgcc_s.so.1',
+    'libm.so.6',
+    'libpthread.so.0',
+    'libstdc++.so.6',
+  ]);
+  assert.ok((await readFile(join(target, 'at.so'))).includes('LIBATOMIC_1.0'));
 });
 
 test('exits with a usage error if no directory is given', async (t) => {

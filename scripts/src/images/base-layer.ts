@@ -45,7 +45,7 @@ export async function baseTree(
     const copyright = await readFile(join(root, `usr/share/doc/${name}/copyright`)).catch(
       () => null,
     );
-    // libgcc-s1 and libstdc++6 have theirs in gcc-14-base, by a link.
+    // The libraries of GCC have theirs in gcc-14-base, by a link.
     if (copyright !== null) entries.push([`usr/share/doc/${name}/copyright`, file(copyright)]);
   }
   return treeOf(entries);

@@ -52,6 +52,7 @@ export const IMAGES: readonly ImageSpec[] = [OPERATOR, AGENT];
 export const DEBIAN_PACKAGES = [
   'ca-certificates',
   'gcc-14-base',
+  'libatomic1',
   'libc6',
   'libgcc-s1',
   'libstdc++6',
@@ -60,6 +61,7 @@ export const DEBIAN_SUITE = 'trixie';
 
 /** Of these packages, what node needs (`ldd node`), and name resolution beside it. From usr/lib/TRIPLET. */
 export const LIBRARIES = [
+  'libatomic.so.1',
   'libc.so.6',
   'libdl.so.2',
   'libgcc_s.so.1',

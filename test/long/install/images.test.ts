@@ -330,6 +330,7 @@ describe('the images', { timeout: 300_000 }, () => {
       assert.equal((await installer.ended).code, 0, installer.output());
       assert.deepEqual((await readdir(payload)).toSorted(), [
         'agent.mjs',
+        'at.so',
         'member-proxy.mjs',
         'node',
         'relay-gate.mjs',
