@@ -1,6 +1,6 @@
 # Generated from scripts/src/images/product.ts by npm run generate: docker build --target operator|agent .
 # npm run images builds the same root file systems without Docker, as an OCI layout with digests that stay.
-FROM --platform=$BUILDPLATFORM docker.io/library/node:24.24.0-trixie AS build
+FROM --platform=$BUILDPLATFORM docker.io/library/node:26.15.1-trixie AS build
 WORKDIR /source
 COPY . .
 RUN npm ci

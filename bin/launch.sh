@@ -1,5 +1,5 @@
 # Sourced by the commands here and in cli/bin, which set $entry and $root. It replaces the shell with
-# Node 24, so signals and exit codes pass through, whichever Node version the host has.
+# Node 26, so signals and exit codes pass through, whichever Node version the host has.
 
 . "$root/bin/find-node.sh"
 

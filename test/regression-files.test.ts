@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sqlOf } from './regression/mysqltest.ts';
 
 it('reads the SQL of a mysqltest file', () => {
@@ -37,7 +37,7 @@ EOF
   );
 });
 
-it('ends on any text', () => {
+it('ends on any text', async () => {
   const words = [
     '--',
     '#',
@@ -57,7 +57,7 @@ it('ends on any text', () => {
     ' ',
   ];
   const text = fc.array(fc.constantFrom(...words)).map((it) => it.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(text, (it) => sqlOf('a', () => it).every((sql) => sql.includes('DO 1'))),
     { seed: 1, numRuns: 2_000 },
   );

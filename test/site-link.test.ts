@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { issueLinkKeys } from '@radondb/local-runtime/sites';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LinkKeys } from '../agent/src/links/keys.ts';
 import { Profiles } from '../agent/src/links/profiles.ts';
 import { splice } from '../agent/src/links/splice.ts';
@@ -161,5 +161,5 @@ test('a token opens only unchanged and with the key of its pair', async () => {
     assert.equal(stranger.open(text), null);
     assert.equal(opener.open(noise), null);
   });
-  fc.assert(property, { seed: 25 });
+  await fc.assert(property, { seed: 25 });
 });

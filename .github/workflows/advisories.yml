@@ -16,7 +16,7 @@ defaults:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    container: node:24.24.0-trixie
+    container: node:26.15.1-trixie
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2

@@ -18,7 +18,7 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     container:
-      image: node:24.24.0-bookworm
+      image: node:26.15.1-bookworm
       # test/nodes/README.md explains these options.
       options: --init --privileged --cgroupns=host --volume /tmp --shm-size 2g
     timeout-minutes: 120

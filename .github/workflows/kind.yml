@@ -19,7 +19,7 @@ jobs:
   images:
     runs-on: ubuntu-24.04
     # The images are built on Debian.
-    container: node:24.24.0-bookworm
+    container: node:26.15.1-bookworm
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
@@ -52,7 +52,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
         with:
-          node-version: "24.24.0"
+          node-version: "26.15.1"
       - run: npm ci
       - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with:

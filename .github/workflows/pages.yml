@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
         with:
-          node-version: "24.24.0"
+          node-version: "26.15.1"
       # The base path is /REPOSITORY, or empty with a custom domain.
       - if: github.ref == 'refs/heads/main'
         id: pages

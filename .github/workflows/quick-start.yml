@@ -37,8 +37,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
         with:
-          # The oldest version that the README allows.
-          node-version: "20.19"
+          node-version: "26.15.1"
       - run: npm ci && npm start -- --detach
       - run: npm exec radondb -- mysql demo -- -e 'SELECT VERSION()'
       - if: failure()

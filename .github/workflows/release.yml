@@ -29,7 +29,7 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     # The images take their libraries from Debian's mirror.
-    container: node:24.24.0-trixie
+    container: node:26.15.1-trixie
     timeout-minutes: 60
     permissions:
       contents: read
@@ -166,7 +166,7 @@ jobs:
     steps:
       - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
         with:
-          node-version: 24
+          node-version: 26
           # npm stage needs npm 11.15 or later.
           check-latest: true
           registry-url: https://registry.npmjs.org

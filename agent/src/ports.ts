@@ -223,10 +223,7 @@ export interface ControlledMysqld {
 }
 
 export type AdapterKillReason =
-  | 'StartCanceled'
-  | 'StartFailed'
-  | 'ShutdownTimedOut'
-  | 'RelayGateFailed';
+  'StartCanceled' | 'StartFailed' | 'ShutdownTimedOut' | 'RelayGateFailed';
 
 /** The server without the control of its process, which only `MysqldSupervisor` has. */
 export type MysqldServer = Omit<

@@ -15,7 +15,7 @@ import {
   sumOf,
   UNUSED,
 } from '@radondb/api/history';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HistoryFiles, readHistoryFiles } from '../src/history/files.ts';
 import { shortened, takeMinutes } from '../src/history/minutes.ts';
 import { HistoryWriter } from '../src/history/writer.ts';
@@ -48,12 +48,12 @@ const read = (sinceMs = 0, untilMs = START + 99 * DAY) =>
   readHistory('a', (_, work) => work((it) => readHistoryFiles(folder, it)), [{ sinceMs, untilMs }]);
 const recordedMs = ({ entries }) => sumOf(entries.filter(isPeriod)).waits.running;
 
-test('every sample is stored once, and those before an interruption one by one', () => {
+test('every sample is stored once, and those before an interruption one by one', async () => {
   const step = fc.record({
     ms: fc.integer({ min: 500, max: 6_000 }),
     change: fc.nat(40),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
       let [samples, atMs, phase] = [[], START, 0];
       const [stored, ends, all] = [[], [], []];

@@ -3,18 +3,18 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findMemoryCgroup, parseHeldBytes, parseOomKills } from '../src/config/memory-cgroup.ts';
 import { oomKills } from '../src/tasks/oom-kills.ts';
 
-test('counters are read in any order, and similar names are ignored', () => {
+test('counters are read in any order, and similar names are ignored', async () => {
   const names = ['anon', 'anon_thp', 'inactive_anon', 'file', 'total_rss', 'total_rss_huge'];
   const events = ['oom', 'oom_kill', 'oom_kill_disable', 'oom_group_kill'];
   const counters = fc.dictionary(
     fc.constantFrom(...names, ...events),
     fc.bigInt(0n, 2n ** 44n).map(Number),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(counters, (values) => {
       const text = Object.entries(values)
         .map((it) => `${it.join(' ')}\n`)

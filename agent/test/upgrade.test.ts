@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CheckedConfig } from '../src/settings/checked-config.ts';
 import { UpgradeChecks } from '../src/upgrade/checks.ts';
 import { InstalledSeries } from '../src/upgrade/installed-series.ts';
@@ -33,11 +33,11 @@ test('comments are not code, but a version comment is', () => {
   assert.deepEqual(removedFunctionsIn(codeOf(text)), ['SHA1()']);
 });
 
-test('whatever a string literal contains, the code after it is still read', () => {
+test('whatever a string literal contains, the code after it is still read', async () => {
   const pieces = fc.array(
     fc.constantFrom("'", '"', '`', '\\', '/*', '*/', '-- ', '#', '\n', 'md5('),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, fc.boolean(), (parts, hasEscapes) => {
       const text = hasEscapes ? parts.join('').replaceAll('\\', '\\\\') : parts.join('');
       const program = `SELECT '${text.replaceAll("'", "''")}', sha1(a)`;

@@ -52,7 +52,7 @@ function ownRuns({ jobs, work, folder, place, settle }) {
     const start = () => jobs.start({ store, task }, { ...env, RADONDB_DATA_DIR: work }, USAGE);
     if (isKilled) {
       const { child, done, progress } = await start();
-      for (let now = null; !(now?.phase === 'Uploading' && now.bytesDone > now.bytesTotal / 2); ) {
+      for (let now = null; !(now?.phase === 'Uploading' && now.bytesDone > now.bytesTotal / 2);) {
         assert.equal(child.exitCode, null, 'the Job ended before it could be killed');
         await sleep(20);
         now = await progress();

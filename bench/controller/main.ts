@@ -82,7 +82,7 @@ try {
 /** By the clock, whatever became of the earlier ones; then until all have arrived. */
 async function sendEvents(): Promise<void> {
   const startedAt = performance.now();
-  for (let sent = 0; sent < rate * seconds; ) {
+  for (let sent = 0; sent < rate * seconds;) {
     const due = Math.min(
       rate * seconds,
       Math.floor(((performance.now() - startedAt) / 1000) * rate),

@@ -224,7 +224,7 @@ async function changeClusters(fleet: Fleet): Promise<readonly number[]> {
     const changedAt = performance.now();
     latencies.push(Math.max(0, (await reported) - changedAt));
   };
-  for (let sent = 0; sent < rate * seconds; ) {
+  for (let sent = 0; sent < rate * seconds;) {
     const due = Math.min(rate * seconds, ((performance.now() - startedAt) / 1_000) * rate);
     for (; sent < Math.floor(due); sent += 1) pending.push(change(sent));
     await sleep(2, undefined, { signal });

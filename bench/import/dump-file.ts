@@ -27,7 +27,7 @@ export async function writeDump(file: string, bytes: number): Promise<number> {
     yield HEADER;
     for (let written = 0; written < bytes; written += STATEMENT_BYTES) {
       const rows: string[] = [];
-      for (let size = 0; size < STATEMENT_BYTES; ) {
+      for (let size = 0; size < STATEMENT_BYTES;) {
         id += 1;
         const note = NOTE.slice(0, (NOTE.length / 8) * (1 + (id % 8)));
         const row = `(${id},'customer-${(id * 7919) % 100_003}','2026-01-01 12:00:00',${id % 9973}.50,'${note}')`;

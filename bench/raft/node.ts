@@ -85,7 +85,7 @@ async function load({ window, payload, ms }: Order): Promise<object> {
   const started = performance.now();
   const until = started + ms;
   const client = async (): Promise<void> => {
-    for (let now = performance.now(); now < until; ) {
+    for (let now = performance.now(); now < until;) {
       const began = now;
       try {
         await raft.propose(data);

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { validateMysqlCluster } from '@radondb/api';
 import { mysqlClusterSchema } from '@radondb/api/v1';
 import { ApiError } from '@radondb/kube';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readOrigin } from '../src/drill/manifest.ts';
 import { requireFreeNames } from '../src/drill/preflight.ts';
 import { describeCluster, figuresOf, judge, summarize } from '../src/drill/report.ts';
@@ -176,9 +176,9 @@ test('what an earlier cluster of the same name has left stops the drill', async 
   await assert.rejects(check('Backup', 'old', { clusterRef: { name: 'shop-drill' } }), /conflict/);
 });
 
-test('any acknowledged row that one member lacks is reported once', () => {
+test('any acknowledged row that one member lacks is reported once', async () => {
   const outcomes = fc.array(fc.constantFrom('ok', 'fail', 'unknown'));
-  fc.assert(
+  await fc.assert(
     fc.property(outcomes, outcomes, (before, after) => {
       const attempts = [...before, 'ok', ...after].map((outcome, key) => ({ key, outcome }));
       const all = attempts.filter((it) => it.outcome === 'ok').map((it) => it.key);

@@ -24,12 +24,12 @@ test('with an old Node on PATH, every entry point uses the Node of the checkout 
   const env = { PATH: `${cwd}/host:/usr/bin:/bin` };
   const run = (command) => spawnSync(command, { cwd, env, shell: true, encoding: 'utf8' });
 
-  addNode('host', 'v20.19.0');
+  addNode('host', 'v24.1.0');
   for (const command of COMMANDS) {
     const { status, stderr } = run(command);
     assert.equal(status, 1, command);
-    assert.match(stderr, /needs Node 24.*run npm ci/s, command);
+    assert.match(stderr, /needs Node 26.*run npm ci/s, command);
   }
-  addNode('node_modules/.bin', 'v24.1.0');
-  for (const command of COMMANDS) assert.equal(run(command).stdout, 'v24.1.0\n', command);
+  addNode('node_modules/.bin', 'v26.1.0');
+  for (const command of COMMANDS) assert.equal(run(command).stdout, 'v26.1.0\n', command);
 });

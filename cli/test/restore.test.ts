@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { formatTimeUs, parseTimeUs } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseGtid, parseTime } from '../src/restore/options.ts';
 import { fakeApi } from './fake-api.ts';
 import { runCli } from './run-cli.ts';
@@ -29,9 +29,9 @@ it('refuses a time without a zone, one that does not exist, and a set of GTIDs',
   assert.throws(() => parseGtid('3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5'), /single GTID/);
 });
 
-it('reads back every commit time to the microsecond', () => {
+it('reads back every commit time to the microsecond', async () => {
   const roundTrip = (unixUs) => parseTimeUs(parseTime(formatTimeUs(unixUs))) === unixUs;
-  fc.assert(fc.property(fc.integer({ min: 0, max: 2 ** 52 }), roundTrip), { seed: 1 });
+  await fc.assert(fc.property(fc.integer({ min: 0, max: 2 ** 52 }), roundTrip), { seed: 1 });
 });
 
 for (const flag of ['--delete-undo-copy', '--confirm'])

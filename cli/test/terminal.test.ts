@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { widthOf } from '../src/output/table.ts';
 import { processTerminal } from '../src/terminal.ts';
@@ -46,8 +46,8 @@ test('an escape sequence in a name does not reach standard output or standard er
   );
 });
 
-test("only the command's own colours and cursor movements are obeyed", () => {
-  fc.assert(
+test("only the command's own colours and cursor movements are obeyed", async () => {
+  await fc.assert(
     fc.property(hostile, (text) => {
       const all = shown((it) => it.out(`${it.paint('red', text)}${text}${it.control('K')}`));
       const own = [`${ESC}[31m`, `${ESC}[39m`, `${ESC}[K`];
@@ -58,8 +58,8 @@ test("only the command's own colours and cursor movements are obeyed", () => {
   shown((it) => assert.equal(widthOf(it.paint('bold', it.paint('red', 'abc'))), 3));
 });
 
-test('JSON, YAML and data keep their values', () => {
-  fc.assert(
+test('JSON, YAML and data keep their values', async () => {
+  await fc.assert(
     fc.property(hostile, (text) => {
       const value = { [text]: [text, text.repeat(30)] };
       assert.deepEqual(JSON.parse(shown((it) => it.out(JSON.stringify(value, null, 2)))), value);

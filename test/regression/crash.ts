@@ -23,7 +23,7 @@ export async function crashPrimary(batch: Batch): Promise<string | null> {
   const sinceMs = Date.now();
   try {
     await Promise.all(replicas.map((it) => it.query('STOP REPLICA IO_THREAD')));
-    for (const endMs = Date.now() + PATIENCE_MS; (await own.query(WAITING))[0].length === 0; )
+    for (const endMs = Date.now() + PATIENCE_MS; (await own.query(WAITING))[0].length === 0;)
       if (Date.now() > endMs) return null;
     process.kill(local.mysqldPid, 'SIGKILL');
   } finally {

@@ -61,7 +61,7 @@ export function sqlOf(path: string, read: (path: string, from: string) => string
 
 function* commandsOf(text: string, state: { delimiter: string }): Generator<string> {
   const line = /\s*(?:#[^\n]*|--[ \t]*([^\n]*)|([{}])|((?:if|while)\s*\([^{]*?\))\s*(?=\{|#))?/y;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     line.lastIndex = at;
     const [matched, dashed, brace, condition] = line.exec(text);
     at += matched.length;

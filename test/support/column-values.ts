@@ -1,5 +1,5 @@
 /** Generators of awkward values for every column type, as SQL. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const hex = (bytes) => `X'${Buffer.from(bytes).toString('hex')}'`;
 export const name = (text) => `\`${text.replaceAll('`', '``')}\``;

@@ -150,7 +150,7 @@ export function* ordinarySql(
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     return Math.floor((state / 2 ** 32) * below);
   };
-  for (let count = 0; ; ) {
+  for (let count = 0; ;) {
     const round = Object.values({
       ...STEPS,
       ...(isAdministrator && ADMINISTRATIVE),

@@ -83,8 +83,8 @@ const nearly = fc.record(
 describe('the patch of /default, for every kind and any object', () => {
   for (const { kind, pins } of KINDS) {
     for (const settings of [NO_SETTINGS, IMAGES]) {
-      it(`${kind}, ${Object.keys(settings.images).length} images: only adds fields and is idempotent`, () => {
-        fc.assert(
+      it(`${kind}, ${Object.keys(settings.images).length} images: only adds fields and is idempotent`, async () => {
+        await fc.assert(
           fc.property(fc.oneof(nearly, json), fc.option(nearly), (object, before) => {
             const wanted = pins(object, before ?? undefined, settings);
             const once = apply(object, defaultPatch(object, wanted));
@@ -98,7 +98,7 @@ describe('the patch of /default, for every kind and any object', () => {
     }
   }
 
-  it('works for arbitrary pins, including names with slashes and tildes', () => {
+  it('works for arbitrary pins, including names with slashes and tildes', async () => {
     const leaf = fc.oneof(fc.string(), fc.boolean(), fc.array(fc.string()));
     const key = fc.constantFrom('spec', 'a', 'b', 'a/b', '~', '__proto__', 'constructor');
     const tree = fc.letrec<{ pins: Pins }>((tie) => ({
@@ -110,7 +110,7 @@ describe('the patch of /default, for every kind and any object', () => {
     const object = fc.letrec((tie) => ({
       node: fc.oneof({ depthSize: 'small' }, json, fc.dictionary(key, tie('node'))),
     })).node;
-    fc.assert(
+    await fc.assert(
       fc.property(object, tree, (given, pins) => {
         const once = apply(given, defaultPatch(given, pins));
         assert.ok(sameJson(withPins(given, pins), once));

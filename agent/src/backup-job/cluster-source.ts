@@ -28,7 +28,7 @@ export async function openClusterSource(options: {
   let primary: PeerEndpoint | undefined;
 
   async function ask<T>(call: (peer: PeerEndpoint) => Promise<T>, signal: AbortSignal): Promise<T> {
-    for (const deadline = performance.now() + RETRY_FOR_MS; ; ) {
+    for (const deadline = performance.now() + RETRY_FOR_MS; ;) {
       const errors: unknown[] = [];
       for (const peer of new Set([primary ?? [], peers].flat())) {
         try {

@@ -96,7 +96,7 @@ export class DumpSession implements Disposable {
    */
   async fileBefore(chosen: string): Promise<string> {
     const previous = await this.#previousGtidsOf(chosen);
-    for (let file = chosen; ; ) {
+    for (let file = chosen; ;) {
       const earlier = file.replace(/\d+$/, (n) => String(Number(n) - 1).padStart(6, '0'));
       const gtids = await this.#previousGtidsOf(earlier);
       if (gtids === null) return file;

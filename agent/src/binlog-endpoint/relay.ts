@@ -68,7 +68,7 @@ export async function relayCommands(
 
 async function passOn({ client, server }: Connection, { length, sequence }: Header): Promise<void> {
   await write(server, Buffer.from([length & 0xff, (length >> 8) & 0xff, length >> 16, sequence]));
-  for (let left = length; left > 0; ) {
+  for (let left = length; left > 0;) {
     const piece = await readSome(client, left);
     left -= piece.length;
     await write(server, piece);

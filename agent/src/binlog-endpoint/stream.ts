@@ -53,7 +53,7 @@ export async function checkHistory({
   settings,
   signal,
 }: Omit<Stream, 'place'>): Promise<void> {
-  for (const untilMs = performance.now() + COMMIT_MS; ; ) {
+  for (const untilMs = performance.now() + COMMIT_MS; ;) {
     const isFresh = await agent.readWatermark(signal);
     const unknown = unknownGtids(request.has, settings.uuid, agent.watermark ?? EMPTY_GTIDS);
     if (isFresh && isEmptyGtids(unknown)) return;

@@ -58,7 +58,7 @@ export async function readQueryLogs(
     ...(request.slow ? [slowReader(request)] : []),
     ...(request.audit || request.accounts ? [auditReader(request, send, ask)] : []),
   ];
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     let isAtEnd = true;
     for (const reader of readers) {

@@ -114,7 +114,7 @@ async function* headAndTail(
     [0, headEnd],
     [offset, Number.POSITIVE_INFINITY],
   ] as const) {
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const buffer = Buffer.alloc(Math.min(COPY_BYTES, to - at));
       const { bytesRead } = await source.read(buffer, 0, buffer.length, at);
       if (bytesRead === 0) break;

@@ -111,7 +111,7 @@ async function endOfNextEvent(handle: FileHandle, valid: ValidPart): Promise<num
 /** After a failed sync, Linux marks the pages as clean, and a later sync would skip them. */
 async function writeAgain(handle: FileHandle, from: number): Promise<void> {
   const buffer = Buffer.allocUnsafe(1024 ** 2);
-  for (let position = from; ; ) {
+  for (let position = from; ;) {
     const { bytesRead } = await handle.read(buffer, { position });
     if (bytesRead === 0) return;
     position += (await handle.write(buffer, 0, bytesRead, position)).bytesWritten;

@@ -46,7 +46,7 @@ export const shipErrorLog: BackgroundTask = {
     const batcher = new Batcher('error', originOf(context));
     const tail = new FileTail(errorLogFiles(config.directory));
     try {
-      for (let isLast = false, isQuiet = false; !isLast; ) {
+      for (let isLast = false, isQuiet = false; !isLast;) {
         await tick(isQuiet && context.view.role() !== null ? QUIET_MS : EVERY_MS, signal);
         isLast = signal.aborted;
         isQuiet = !(await readErrors(tail, batcher, config.logs ?? DEFAULT_LOG_SETTINGS));

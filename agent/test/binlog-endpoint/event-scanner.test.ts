@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FULL_PACKET } from '../../../lib/proxy/src/protocol/flags.ts';
 import { packetOf } from '../../../lib/proxy/src/protocol/packet-reader.ts';
 import { ERRORS, Refusal } from '../../../lib/proxy/src/protocol/refusal.ts';
@@ -49,13 +49,13 @@ function scan(scanner: EventScanner, input: Buffer, cuts: number[]) {
   return batches;
 }
 
-test('forwards and renumbers the wanted transactions, however the input is split', () => {
+test('forwards and renumbers the wanted transactions, however the input is split', async () => {
   const transaction = fc.record({
     isWanted: fc.boolean(),
     sizes: fc.array(fc.nat(3_000), { maxLength: 4 }),
   });
   const cutting = fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(transaction, { maxLength: 90, size: 'max' }),
       cutting,

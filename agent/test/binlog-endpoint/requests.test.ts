@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { dumpRequest } from '@radondb/mysql/binlog';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { queryPayload } from '../../../lib/proxy/src/protocol/commands.ts';
 import { CLIENT_QUERY_ATTRIBUTES } from '../../../lib/proxy/src/protocol/flags.ts';
 import { grantsQuery, readCommand } from '../../src/binlog-endpoint/commands.ts';
@@ -17,10 +17,10 @@ test('a request for the binlog is read as it was written', () => {
   assert.deepEqual({ ...request, has: String(request.has) }, { ...options, has: String(has) });
 });
 
-test('a damaged request is refused or read, and never relayed', () => {
+test('a damaged request is refused or read, and never relayed', async () => {
   const valid = dumpRequest(parseGtidSet(`${A}:1-5:tag:3`));
   const place = fc.integer({ min: 1, max: valid.length - 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(place, fc.nat(255), place, (at, byte, length) => {
       const damaged = Buffer.from(valid).fill(byte, at, at + 1);
       assert.match(readCommand(damaged, 0).kind, /^(dump|refusal)$/);

@@ -1,6 +1,6 @@
 /** Test data builders. By default the members are A, B and C, with UUIDs ending in 1, 2 and 3. */
 import { type GtidSet, type MemberHealth, parseGtidSet } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Promised } from '../../src/core/choose.ts';
 import {
   applyEntry,

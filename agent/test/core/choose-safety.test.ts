@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { containsGtids } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { testSeed } from '../../../test/support/seed.ts';
 import { choosePrimary } from '../../src/core/choose.ts';
 import { aCluster, aPromise, elect, found, gtids, open, revoke } from './builders.ts';
@@ -51,9 +51,9 @@ for (const names of [[...'ABC'], [...'ABCDE']]) {
     }),
   );
 
-  test(`with ${names.length} voters, the elected member has every write that was on W+1 disks`, () => {
+  test(`with ${names.length} voters, the elected member has every write that was on W+1 disks`, async () => {
     let withoutDiverged = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyVoters, (voters) => {
         const answering = voters.filter(({ answers }) => answers);
         const choice = choosePrimary(
@@ -81,7 +81,7 @@ for (const names of [[...'ABC'], [...'ABCDE']]) {
         assert.ok(!ahead.some(({ isClean }) => isClean), 'a running, clean voter was left out');
         if (ahead.length > 0) withoutDiverged += 1;
       }),
-      { numRuns: 3_000, unbiased: true, seed: testSeed() },
+      { numRuns: 3_000, plugins: [fc.unbiased()], seed: testSeed() },
     );
     assert.ok(withoutDiverged > 0, 'no case has reached X15');
   });

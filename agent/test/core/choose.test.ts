@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { containsGtids, isEmptyGtids, parseGtidSet, subtractGtids, unionGtids } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Choice,
   choosePrimary,
@@ -313,8 +313,8 @@ suite('properties of the choice', () => {
       members.map((m, i) => ({ ...aPromise(m, ''), content: contents[i] ?? gtids('') })),
     );
 
-  test('the elected member has every valid transaction and no void one', () => {
-    fc.assert(
+  test('the elected member has every valid transaction and no void one', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...states), promises, (state, answers) => {
         const choice = choosePrimary(state, answers);
         assert.deepEqual(choosePrimary(state, [...answers].reverse()).kind, choice.kind);
@@ -339,8 +339,8 @@ suite('properties of the choice', () => {
     );
   });
 
-  test('content splits into a valid part and a void part that is disjoint from the base', () => {
-    fc.assert(
+  test('content splits into a valid part and a void part that is disjoint from the base', async () => {
+    await fc.assert(
       fc.property(anyGtids(), anyPrimaryship(), (content, history) => {
         const wrong = voidContent(content, history);
         const valid = subtractGtids(content, wrong);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   acknowledgementsFor,
   applyEntry,
@@ -157,8 +157,8 @@ suite('the cluster log', () => {
     assert.deepEqual([1, 2, 3, 4, 5, 7].map(acknowledgementsFor), [0, 1, 1, 1, 2, 3]);
   });
 
-  test('for any entries, epochs and versions never decrease and an epoch has one primary', () => {
-    fc.assert(
+  test('for any entries, epochs and versions never decrease and an epoch has one primary', async () => {
+    await fc.assert(
       fc.property(fc.array(anyEntry(), { maxLength: 40 }), (entries) => {
         let state = EMPTY_CLUSTER;
         const elected = new Map<number, string>();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { containsGtids, isEmptyGtids, subtractGtids, unionGtids } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beyond, isWholeAgain, lostIn, planFollow } from '../../src/core/content.ts';
 import { anyGtids, anyPrimaryship, aPrimaryship, gtids, uuid } from './builders.ts';
 
@@ -44,8 +44,8 @@ suite('planning how a replica follows a new primary', () => {
     assert.equal(plan.kind === 'reseed' ? plan.void_.toString() : '', gtids('1:6').toString());
   });
 
-  test('never keeps a void transaction, and trims exactly the void ones', () => {
-    fc.assert(
+  test('never keeps a void transaction, and trims exactly the void ones', async () => {
+    await fc.assert(
       fc.property(anyGtids(), anyGtids(), anyPrimaryship(), (kept, relayed, primaryship) => {
         const plan = planFollow({ kept, relayed }, primaryship);
         const all = unionGtids(kept, relayed);

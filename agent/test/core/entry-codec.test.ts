@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applyEntry, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
 import {
   ClusterLogFormatError,
@@ -14,8 +14,8 @@ import { anOpenCluster, anyEntry, revoke } from './builders.ts';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 suite('the encoding of the cluster log', () => {
-  test('round-trips every entry and state', () => {
-    fc.assert(
+  test('round-trips every entry and state', async () => {
+    await fc.assert(
       fc.property(fc.array(anyEntry(), { maxLength: 12 }), (entries) => {
         let state = EMPTY_CLUSTER;
         for (const entry of entries) {

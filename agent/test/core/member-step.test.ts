@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   CLONE_BEFORE_OPEN_MS,
   type MemberView,
@@ -207,8 +207,8 @@ suite('properties of the next step', () => {
     phaseForMs: fc.integer({ min: 0, max: 60_000 }),
   });
 
-  test('every step respects the promise, the lease, the log position and I9', () => {
-    fc.assert(
+  test('every step respects the promise, the lease, the log position and I9', async () => {
+    await fc.assert(
       fc.property(view, (v) => {
         const step = nextMemberStep(v);
         const opens = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { choosePrimary } from '../../src/core/choose.ts';
 import { applyEntry } from '../../src/core/cluster-log.ts';
 import { coordinate } from '../../src/core/coordinate.ts';
@@ -51,7 +51,7 @@ test('the leader waits longer for a promotable voter that is about to answer', (
   assert.equal(decide(250, ['B']), 'elect');
 });
 
-test('roles never change whether an election succeeds, or its base', () => {
+test('roles never change whether an election succeeds, or its base', async () => {
   const members = fc.subarray(['A', 'B', 'C']);
   const promise = fc.record({
     last: fc.integer({ min: 7, max: 9 }),
@@ -59,7 +59,7 @@ test('roles never change whether an election succeeds, or its base', () => {
     whole: fc.boolean(),
   });
   const promises = fc.array(promise, { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(promises, members, members, (drawn, preferred, nonPromotable) => {
       const all = drawn.map(({ last, ...rest }, i) => aPromise('ABC'[i], `1:1-${last}`, rest));
       const outcome = (choice) => [choice.kind, choice.base?.toString()];

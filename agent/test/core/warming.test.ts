@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { coldnessOf } from '@radondb/api/agent-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   hotTablesOf,
   nextStepRows,
@@ -82,7 +82,7 @@ suite('the scans of a replica', () => {
     assert.deepEqual([stopped(40), stopped(68)], [true, false]);
   });
 
-  test('never need more pages than the pool has room for', () => {
+  test('never need more pages than the pool has room for', async () => {
     const size = fc.integer({ min: 1, max: 3_000 });
     const property = fc.property(
       fc.array(fc.tuple(size, size)),
@@ -96,7 +96,7 @@ suite('the scans of a replica', () => {
         assert.ok(!hasReaders || scans.every(({ evicts }) => !evicts));
       },
     );
-    fc.assert(property, { seed: 37 });
+    await fc.assert(property, { seed: 37 });
   });
 
   test('are paced by pages and by time', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { quoteName } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseEventStatement } from '../../src/events/event-statement.ts';
 
 const SEED = { seed: 22, numRuns: 300 };
@@ -39,10 +39,10 @@ describe('an event statement', () => {
       assert.equal(parseEventStatement(sql, 'shop'), null);
   });
 
-  it('yields any quoted name unchanged', () => {
+  it('yields any quoted name unchanged', async () => {
     const part = fc.oneof(fc.string({ maxLength: 4 }), fc.constantFrom('`', '/*', 'DO', '\n', 'é'));
     const name = fc.array(part, { minLength: 1 }).map((parts) => `x${parts.join('')}`);
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, name, (schema, from, to) => {
         const sql = `ALTER EVENT ${quoteName(schema)}.${quoteName(from)} RENAME TO ${quoteName(to)} DISABLE`;
         assert.deepEqual(parseEventStatement(sql, 'shop'), {
@@ -56,8 +56,8 @@ describe('an event statement', () => {
     );
   });
 
-  it('is parsed to its end, whatever follows the name', () => {
-    fc.assert(
+  it('is parsed to its end, whatever follows the name', async () => {
+    await fc.assert(
       fc.property(
         fc.string(),
         (rest) => parseEventStatement(`ALTER EVENT e ${rest}`, 's') !== null,

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream';
 import { after, describe, type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createPeerClient, HealthStream, HealthStreams } from '@radondb/agent-client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { eventually } from '../../../test/support/wait.ts';
 import { HealthSender } from '../../src/cluster/health-sender.ts';
 import { HealthTable } from '../../src/cluster/health-table.ts';
@@ -141,7 +141,7 @@ test('a stream delivers the reports before its first invalid line, however it is
     .map((why) => aHealth({ why }));
   const invalid = fc.constantFrom('{', '{}', 'null', JSON.stringify(aHealth({ member: 'other' })));
   await fc.assert(
-    fc.asyncProperty(fc.array(report), invalid, fc.nat(600), async (reports, bad, size) => {
+    fc.property(fc.array(report), invalid, fc.nat(600), async (reports, bad, size) => {
       const lines = reports.map((it) => `${JSON.stringify(it)}\n\n`).join('');
       const bytes = Buffer.from(`${lines}${bad}\n${lines}`);
       const socket = Object.assign(new PassThrough(), { setNoDelay: () => socket });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import { test } from 'node:test';
 import { packetOf } from '@radondb/proxy/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Interruptions, Transfer } from '../../src/links/interruptions.ts';
 
 const UUID = 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa';
@@ -25,7 +25,7 @@ function transaction(number, rowBytes) {
   return Buffer.concat(packets.map((it) => packetOf(it, 0)));
 }
 
-test('names the incomplete transaction, however the stream is split', () => {
+test('names the incomplete transaction, however the stream is split', async () => {
   const sizes = fc.array(fc.integer({ min: 100, max: 9_000 }), { minLength: 1 });
   const property = fc.property(sizes, fc.integer({ min: 1, max: 500 }), (rows, step) => {
     const stream = Buffer.concat(rows.map((bytes, index) => transaction(index + 1, bytes)));
@@ -37,10 +37,10 @@ test('names the incomplete transaction, however the stream is split', () => {
     transfer.push(stream.subarray(-50));
     assert.equal(transfer.incomplete(), null);
   });
-  fc.assert(property, { seed: 110 });
+  await fc.assert(property, { seed: 110 });
 });
 
-test('reports a transaction at its second interruption, and survives any bytes', () => {
+test('reports a transaction at its second interruption, and survives any bytes', async () => {
   const interruptions = new Interruptions();
   const receive = (bytes) => {
     const connection = new EventEmitter();
@@ -66,5 +66,5 @@ test('reports a transaction at its second interruption, and survives any bytes',
     ]);
     assert.doesNotThrow(() => receive(packetOf(gtid, 0)));
   });
-  fc.assert(damaged, { seed: 110 });
+  await fc.assert(damaged, { seed: 110 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AuditLog, OUTCOME_MS } from '../../src/logs/audit-log.ts';
 import { errorRecord, isShown, parseErrorLines } from '../../src/logs/error-log.ts';
 import { LineSplitter, MAX_LINE_BYTES } from '../../src/logs/line-splitter.ts';
@@ -79,11 +79,11 @@ test('a slow row becomes a record', () => {
   });
 });
 
-test('any statement is one record with its own schema, however the file is read', () => {
+test('any statement is one record with its own schema, however the file is read', async () => {
   const rows = fc.array(fc.tuple(hostile, fc.constantFrom('', 'shop', 'a",\n"b')), {
     maxLength: 6,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.integer({ min: 1, max: 300 }), (given, chunkBytes) => {
       const file = given.map(([sql, schema]) => slowRow(sql, schema)).join('');
       const found = linesOf(file, chunkBytes).map((it) =>
@@ -98,7 +98,7 @@ test('any statement is one record with its own schema, however the file is read'
   );
 });
 
-test('a long statement is cut, and the next row is intact', () => {
+test('a long statement is cut, and the next row is intact', async () => {
   const check = (sql) => {
     const lines = linesOf(slowRow(sql, 'big', 8) + slowRow('next'));
     assert.ok(lines[0].text.length <= MAX_LINE_BYTES);
@@ -109,14 +109,14 @@ test('a long statement is cut, and the next row is intact', () => {
   };
   check('x'.repeat(16 * 1024 ** 2));
   const repeated = (unit, bytes) => check(`${unit}x`.repeat(Math.ceil(bytes / (unit.length + 1))));
-  fc.assert(fc.property(hostile, fc.integer({ min: 20_000, max: 80_000 }), repeated), {
+  await fc.assert(fc.property(hostile, fc.integer({ min: 20_000, max: 80_000 }), repeated), {
     ...SEED,
     numRuns: 30,
   });
 });
 
-test('the end of a row is never taken for a row', () => {
-  fc.assert(
+test('the end of a row is never taken for a row', async () => {
+  await fc.assert(
     fc.property(hostile, fc.nat(), (sql, n) => {
       const row = slowRow(sql).slice(0, -1);
       const text = row.slice(1 + (n % row.length));
@@ -172,8 +172,8 @@ test('a refusal that only the error log has is a failed login, and a disconnect 
   );
 });
 
-test('no statement or user name forges or hides an audit record', () => {
-  fc.assert(
+test('no statement or user name forges or hides an audit record', async () => {
+  await fc.assert(
     fc.property(hostile, (text) => {
       const user = text.slice(0, 96);
       const records = audited([
@@ -224,9 +224,9 @@ mysqld got signal 11
   assert.equal(records[3].msg, 'mysqld got signal 11\n #0 0x1 handle_fatal_signal');
 });
 
-test('any message in the error log stays text in one record', () => {
+test('any message in the error log stays text in one record', async () => {
   const header = '2026-03-01T10:00:00.000000Z 9 [Warning] [MY-010068] [Server] ';
-  fc.assert(
+  await fc.assert(
     fc.property(hostile, fc.integer({ min: 1, max: 200 }), (text, times) => {
       const line = `${header}${(text.replaceAll('\n', ' ') + header).repeat(times)}\n`;
       const levels = parseErrorLines(linesOf(line)).map(

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   amnesiaAfterBoot,
   amnesiaAfterRejoin,
@@ -172,7 +172,7 @@ suite('a new mount without a reboot (I8)', () => {
       assert.partialDeepStrictEqual(record, { amnesiaSinceEpoch: lostIn, ...now });
     });
 
-  test('the UID is that of the own pod, and not of a mount point on a node', () => {
+  test('the UID is that of the own pod, and not of a mount point on a node', async () => {
     const roots = fc.constantFrom('/var/lib/kubelet/pods', '/pods', '');
     const files = fc.constantFrom('etc-hosts', 'containers/mysql/0a1b');
     const holds = (own, other, root, file) => {
@@ -180,6 +180,6 @@ suite('a new mount without a reboot (I8)', () => {
       assert.equal(podUidIn(node), undefined);
       assert.equal(podUidIn(`${node}31 1 8:1 ${root}/${own}/${file} /etc/hosts rw\n`), own);
     };
-    fc.assert(fc.property(fc.uuid(), fc.uuid(), roots, files, holds), { seed: 1 });
+    await fc.assert(fc.property(fc.uuid(), fc.uuid(), roots, files, holds), { seed: 1 });
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { classifyTransactions } from '../../src/migration/heartbeats.ts';
 
 const gtid = (n: number) => ({ kind: 'Gtid', info: `SET @@SESSION.GTID_NEXT= 'u:${n}'` });
@@ -68,7 +68,7 @@ test('a heartbeat changes no data and no account', () => {
     );
 });
 
-test('no page of a binlog makes a change look like a heartbeat', () => {
+test('no page of a binlog makes a change look like a heartbeat', async () => {
   const transactions = fc.array(fc.constantFrom(...HEARTBEATS, ...CHANGES));
   const property = fc.property(transactions, fc.nat(30), fc.nat(30), (all, from, count) => {
     const page = all.flatMap((events, n) => [gtid(n), ...events]).slice(from, from + count);
@@ -76,5 +76,5 @@ test('no page of a binlog makes a change look like a heartbeat', () => {
     const isIn = (list) => (name: string) => list.includes(all[Number(name.slice(2))]);
     return heartbeats.every(isIn(HEARTBEATS)) && changes.every(isIn(CHANGES));
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

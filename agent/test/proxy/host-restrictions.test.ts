@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { PeerRefusedError } from '@radondb/agent-client';
 import { admits, NEUTRAL_ADDRESS } from '@radondb/api';
 import { RELAY_PORT } from '@radondb/api/agent-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { approach } from '../../../lib/proxy/src/backend.ts';
 import { HostRestrictions } from '../../../lib/proxy/src/host-restrictions.ts';
 import { createProxy } from '../../../lib/proxy/src/proxy.ts';
@@ -24,8 +24,8 @@ import { startRelay } from '../../src/proxy/relay.ts';
 
 const SEED = { seed: 36, numRuns: 500 };
 
-test('a network admits the addresses that it contains, in both notations', () => {
-  fc.assert(
+test('a network admits the addresses that it contains, in both notations', async () => {
+  await fc.assert(
     fc.property(fc.ipV4(), fc.ipV4(), fc.integer({ min: 1, max: 32 }), (base, other, bits) => {
       const network = new BlockList();
       network.addSubnet(base, bits);
@@ -39,9 +39,9 @@ test('a network admits the addresses that it contains, in both notations', () =>
   assert.equal(admits('10.0.0.0/8', 'fd00::1'), false);
 });
 
-test('wildcards match as in LIKE', () => {
+test('wildcards match as in LIKE', async () => {
   const text = (...units) => fc.string({ unit: fc.constantFrom(...units), maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(text('1', 'F', ':', '%', '_'), text('1', 'f', ':'), (pattern, address) => {
       const like = new RegExp(`^${pattern.replaceAll('%', '.*').replaceAll('_', '.')}$`, 'i');
       assert.equal(admits(pattern, address), pattern === '' || like.test(address));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { scanRelayLogs } from '@radondb/mysql/binlog';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
 import { CHECKPOINT_FILE, checkpointText, identityOf } from '../../src/relay-gate/protocol.ts';
 import { markComplete, repairRelayLog } from '../../src/relay-gate/recover.ts';
@@ -41,7 +41,7 @@ it('keeps exactly the transactions before any damage of the unsynced tail', asyn
     const { content } = await scanRelayLogs(folder, 'relay-log.index');
     assert.equal(String(content), `${UUID}:1${count > 1 ? `-${count}` : ''}`);
   };
-  await fc.assert(fc.asyncProperty(offsets, fc.nat(100), damages, holds), RUNS);
+  await fc.assert(fc.property(offsets, fc.nat(100), damages, holds), RUNS);
 });
 
 it('reports damage of a synced transaction, and leaves the file unchanged', async (t) => {
@@ -51,7 +51,7 @@ it('reports damage of a synced transaction, and leaves the file unchanged', asyn
     await assert.rejects(repair(damage(at), synced), { code: 'BINLOG_CORRUPT' });
     assert.deepEqual(readFileSync(file), damage(at));
   };
-  await fc.assert(fc.asyncProperty(offsets, damages, holds), RUNS);
+  await fc.assert(fc.property(offsets, damages, holds), RUNS);
 });
 
 it('ignores the synced length of another file', async (t) => {

@@ -30,7 +30,7 @@ export async function watchActivity(
 ): Promise<void> {
   const { name, replica = false } = options;
   async function repeat(next: () => Promise<Sample>, member?: string): Promise<void> {
-    for (let before = await next(), goesOn = true; goesOn; ) {
+    for (let before = await next(), goesOn = true; goesOn;) {
       await sleep(options.interval);
       const now = await next();
       // While all replicas lag, the read endpoint can lead to the primary.

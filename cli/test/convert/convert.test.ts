@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { validateMysqlCluster, validateMysqlDatabase, validateMysqlUser } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 import { convert } from '../../src/convert/convert.ts';
 import { runCli } from '../run-cli.ts';
@@ -229,7 +229,7 @@ describe('convert of RadonDB manifests', () => {
       ),
     })).any;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom('MysqlCluster', 'MysqlUser', 'Backup', 'Other'),
         fc.constantFrom('v1alpha1', 'v1beta1', 'v9'),
         value,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, it } from 'node:test';
 import type { KubeObject } from '@radondb/kube';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { redactLog, redactObject } from '../../src/report/redact-object.ts';
 import { redactor } from '../../src/report/redactor.ts';
 import { secretValues } from '../../src/report/secret-values.ts';
@@ -57,8 +57,8 @@ describe('a report', () => {
       assert.equal(plain(text), text);
   });
 
-  it('shows no value of a Secret in any spelling, wherever it stands', () => {
-    fc.assert(
+  it('shows no value of a Secret in any spelling, wherever it stands', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ minLength: 8, unit: 'grapheme-ascii' }).filter((it) => it.trim().length >= 8),
         fc.string(),

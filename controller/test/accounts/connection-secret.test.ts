@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { applyUserDefaults } from '@radondb/api';
 import { ApiError } from '@radondb/kube';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Crash, forEachCrashPoint } from '../../../lib/kube/test/support/crashing-client.ts';
 import { connectionTexts } from '../../src/kinds/accounts/user/connection-secret.ts';
 import { conditionsOf, DONE, messageOf, World } from './world.ts';
@@ -309,7 +309,7 @@ describe('the connection Secret', () => {
     assert.deepEqual(world.asked, []);
   });
 
-  it('has a URI from which a parser gets every value back', () => {
+  it('has a URI from which a parser gets every value back', async () => {
     const text = fc
       .string({ unit: 'grapheme', minLength: 1 })
       .filter((it) => !/^(\*|\.\.?)$/.test(it));
@@ -326,6 +326,6 @@ describe('the connection Secret', () => {
       assert.deepEqual(parts.map(decodeURIComponent), [name, password, schema, 'db:1']);
       assert.match(uri, /^[\w%.~:@/-]+$/);
     });
-    fc.assert(property, { seed: 36 });
+    await fc.assert(property, { seed: 36 });
   });
 });

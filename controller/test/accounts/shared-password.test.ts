@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PasswordSeal } from '../../src/kinds/accounts/user/seal.ts';
 import { DONE, messageOf, World } from './world.ts';
 
@@ -123,7 +123,7 @@ test('the active site follows a new link key while a former password is valid', 
   assert.equal((await east.reconcileUser('shop/app')).requeueAfterMs, 60_000);
 });
 
-test('a sealed password opens only for its MysqlUser', () => {
+test('a sealed password opens only for its MysqlUser', async () => {
   const seal = new PasswordSeal(KEY, 'shop/app');
   const property = fc.property(fc.string({ unit: 'grapheme' }), fc.string(), (password, noise) => {
     const text = seal.seal(password);
@@ -131,5 +131,5 @@ test('a sealed password opens only for its MysqlUser', () => {
     assert.equal(new PasswordSeal(KEY, 'team/app').open(text), null);
     assert.equal(seal.open(noise), null);
   });
-  fc.assert(property, { seed: 38 });
+  await fc.assert(property, { seed: 38 });
 });

@@ -47,11 +47,7 @@ export const DONE: AccountsAnswer = {
 export const START_MS = Date.parse('2026-01-01T00:00:00Z');
 
 type Answer =
-  | AccountsAnswer
-  | 'unreachable'
-  | 'late'
-  | 'unknown kind'
-  | { readonly notPrimary: string | null };
+  AccountsAnswer | 'unreachable' | 'late' | 'unknown kind' | { readonly notPrimary: string | null };
 
 export class World implements AsyncDisposable {
   nowMs = START_MS;

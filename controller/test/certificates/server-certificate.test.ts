@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { corporateCertificate } from '../../../test/support/corporate-ca.ts';
 import { checkServerCertificate } from '../../src/certificates/server-certificate.ts';
 
@@ -46,7 +46,7 @@ test('an unusable Secret is refused with its cause', async () => {
 
 test('damaged files never throw and never appear in a message', async () => {
   const damage = fc.tuple(fc.constantFrom(...Object.keys(good)), fc.nat(1_500), fc.string());
-  const property = fc.asyncProperty(damage, async ([name, at, text]) => {
+  const property = fc.property(damage, async ([name, at, text]) => {
     const changed =
       good[name].slice(0, at) + text + good[name].slice(at + Math.max(1, text.length));
     const result = await check({ [name]: changed });

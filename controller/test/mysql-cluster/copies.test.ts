@@ -16,7 +16,7 @@ import {
   SERVICE_ACCOUNTS,
   STATEFUL_SETS,
 } from '@radondb/kube/resources';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { chooseVolume } from '../../src/kinds/cluster/copy/choose-volume.ts';
 import { planCopy } from '../../src/kinds/cluster/copy/plan.ts';
 import { ask, condition, restarts } from './a-running-cluster.ts';
@@ -322,9 +322,9 @@ describe('the choice of a volume', () => {
     it(name, () => assert.equal(chooseVolume(new Map(volumes.entries())), chosen));
 });
 
-it('a separation request is read as it was written, or not at all', () => {
+it('a separation request is read as it was written, or not at all', async () => {
   const part = fc.oneof(fc.string(), fc.constantFrom(...SEPARATION_CHOICES));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 4 }), (parts) => {
       const request = parseSeparationRequest(parts.join('/'));
       return request === null || formatSeparationRequest(request) === parts.join('/').trim();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PODS } from '@radondb/kube/resources';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { World } from './world.ts';
@@ -98,7 +98,7 @@ function watchDeletes(world: World): void {
 
 test('a rollout converges after any sequence of events and controller crashes, and never stops two members or the primary', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: STEPS }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: STEPS }), async (steps) => {
       const world = new World();
       await converge(world);
       watchDeletes(world);

@@ -66,7 +66,7 @@ export async function readHistory(
   try {
     await withHistory(member, async (ask) => {
       for (const { sinceMs, untilMs } of ranges)
-        for (let from: number | undefined = 0; from !== undefined; ) {
+        for (let from: number | undefined = 0; from !== undefined;) {
           const answer: HistoryAnswer = await ask({ sinceMs, untilMs, from });
           for (const { name, content } of answer.files) files.set(name, content);
           if (answer.isOff)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lastRunMs, nextRunMs } from '../src/backup/cron.ts';
 import { validateBackup, validateBackupSchedule } from '../src/validate/backup.ts';
 
@@ -46,7 +46,7 @@ describe('a BackupSchedule', () => {
     }
   });
 
-  it('finds the same last missed time as stepping through all of them', () => {
+  it('finds the same last missed time as stepping through all of them', async () => {
     const schedules = fc.constantFrom('* * * * *', '*/7 3,4 * * *', '5 * * * *', '@daily');
     const start = fc.integer({ min: 1.77e12, max: 1.8e12 });
     const property = fc.property(schedules, start, fc.nat(2e7), (schedule, afterMs, passedMs) => {
@@ -55,7 +55,7 @@ describe('a BackupSchedule', () => {
       for (let ms = next(afterMs); ms <= afterMs + passedMs; ms = next(ms)) last = ms;
       assert.equal(lastRunMs({ schedule }, afterMs, afterMs + passedMs), last);
     });
-    fc.assert(property, { seed: 1, numRuns: 40 });
+    await fc.assert(property, { seed: 1, numRuns: 40 });
   });
 });
 

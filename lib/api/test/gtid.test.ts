@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   abbreviateGtids,
   collectGtids,
@@ -128,8 +128,8 @@ describe('a GTID set', () => {
 });
 
 describe('the set operations agree with sets of single transactions', () => {
-  it('collecting, counting and printing', () => {
-    fc.assert(
+  it('collecting, counting and printing', async () => {
+    await fc.assert(
       fc.property(someGtids, (gtids) => {
         const set = collectGtids(gtids);
         assert.deepEqual(modelOf(set), asModel(gtids));
@@ -140,8 +140,8 @@ describe('the set operations agree with sets of single transactions', () => {
     );
   });
 
-  it('union, difference, intersection, containment, equality', () => {
-    fc.assert(
+  it('union, difference, intersection, containment, equality', async () => {
+    await fc.assert(
       fc.property(someGtids, someGtids, (left, right) => {
         const [a, b] = [collectGtids(left), collectGtids(right)];
         const [x, y] = [asModel(left), asModel(right)];
@@ -155,8 +155,8 @@ describe('the set operations agree with sets of single transactions', () => {
     );
   });
 
-  it('results are canonical: the same members, the same object', () => {
-    fc.assert(
+  it('results are canonical: the same members, the same object', async () => {
+    await fc.assert(
       fc.property(someGtids, someGtids, (left, right) => {
         const [a, b] = [collectGtids(left), collectGtids(right)];
         const rest = subtractGtids(a, b);
@@ -206,8 +206,8 @@ describe('GtidSetBuilder', () => {
   });
 });
 
-it('an abbreviated set has whole intervals, starts with the given server and counts the rest', () => {
-  fc.assert(
+it('an abbreviated set has whole intervals, starts with the given server and counts the rest', async () => {
+  await fc.assert(
     fc.property(someGtids, fc.integer({ min: 60, max: 250 }), (gtids, length) => {
       const set = collectGtids(gtids);
       const [, text, more = 0] = /^(\S*)(?: and (\d+) more)?$/.exec(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { imageSpellings, isSameImage } from '../src/images.ts';
 
 test('only an image on Docker Hub has other spellings', () => {
@@ -13,12 +13,12 @@ test('only an image on Docker Hub has other spellings', () => {
     assert.deepEqual(imageSpellings(image), [image]);
 });
 
-test('the spellings of any name include it, and all have the same spellings', () => {
+test('the spellings of any name include it, and all have the same spellings', async () => {
   const part = fc.constantFrom('docker.io', 'library', 'localhost', 'a', 'a.b', 'a:1', '');
   const property = fc.property(fc.array(part, { maxLength: 4 }), (parts) => {
     const all = imageSpellings(parts.join('/'));
     assert.ok(all.includes(parts.join('/')));
     for (const other of all) assert.deepEqual(imageSpellings(other), all);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });

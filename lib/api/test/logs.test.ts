@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { escapeControls, redactMessage, redactStatement } from '../src/logs/index.ts';
 import { logSettingsOf, withSlowLog } from '../src/logs/settings.ts';
 
@@ -47,7 +47,7 @@ test('only statements that mention a password lose their strings', () => {
     assert.equal(redactStatement(sql), expected);
 });
 
-test('a password is removed whatever surrounds it and wherever the statement is cut', () => {
+test('a password is removed whatever surrounds it and wherever the statement is cut', async () => {
   const noise = fc.constantFrom(
     "'a'",
     "'a\\'",
@@ -71,7 +71,7 @@ test('a password is removed whatever surrounds it and wherever the statement is 
     (it) => `update t a set a.v = aes_encrypt(a.v, '${it}')`,
     (it) => `SELECT '${it}' AS secret FROM a_long_name`,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(noise), form, password, fc.nat(9), (before, statement, odd, cut) => {
       const sql = `${before.join(' ')} ${statement(`hunter2${odd}hunter2`)}`;
       const text = sql.slice(0, sql.length - cut);
@@ -98,7 +98,7 @@ test('an error message is cut at the first string of a statement with a password
 });
 
 // A pattern that takes quadratic time would run for minutes here.
-test('long repetitive text is redacted like short text', () => {
+test('long repetitive text is redacted like short text', async () => {
   const pieces = [
     'a',
     ' ',
@@ -133,7 +133,7 @@ test('long repetitive text is redacted like short text', () => {
     'password',
   ];
   const unit = fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(unit, (parts) => {
       const filler = parts.join('');
       const text = `SELECT pwd=hunter2 ${filler.repeat(200_000 / filler.length)}`;
@@ -144,8 +144,8 @@ test('long repetitive text is redacted like short text', () => {
   );
 });
 
-test('escaping control characters does not change the value of JSON', () => {
-  fc.assert(
+test('escaping control characters does not change the value of JSON', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const json = escapeControls(JSON.stringify(`${text}\u009b\u202e`));
       assert.doesNotMatch(json, /[\p{Cc}\u202e]/u);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applyDefaults, DEFAULT_MYSQL_CLUSTER_SPEC } from '../src/defaults/mysql-cluster.ts';
 import { type MyCnfInput, renderMyCnf, UnsafeConfigError } from '../src/render-my-cnf.ts';
 import { aCluster } from './builders.ts';
@@ -104,9 +104,9 @@ describe('my.cnf', () => {
     assert.throws(() => renderMyCnf(aMyCnfInput({ logFile: '/a#b' })), RangeError);
   });
 
-  it('prevents injection: one setting adds at most one line', () => {
+  it('prevents injection: one setting adds at most one line', async () => {
     const plain = renderMyCnf(withConfig({ max_connections: 1 })).split('\n').length;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(fc.constantFrom('sql_mode', 'init_connect', 'skip-log-bin'), fc.string()),
         fc.string({ unit: 'binary' }),

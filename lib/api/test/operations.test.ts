@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ANNOTATION_OF,
   OPERATIONS,
@@ -73,7 +73,7 @@ describe('a request by annotation', () => {
     assert.match(request.problem, /does not name a member/);
   });
 
-  it('is read back as it was written', () => {
+  it('is read back as it was written', async () => {
     const id = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9._:+-]{0,62}$/);
     const member = fc.stringMatching(/^[a-z]([-a-z0-9]{0,20}[a-z0-9])?$/);
     const request: fc.Arbitrary<OperationRequest> = fc.oneof(
@@ -90,15 +90,15 @@ describe('a request by annotation', () => {
         member,
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(request, (it) =>
         assert.deepEqual(asked(it.operation, writeRequest(it)), { ...it }),
       ),
     );
   });
 
-  it('any text is a request or a refusal, never a crash', () => {
-    fc.assert(
+  it('any text is a request or a refusal, never a crash', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...OPERATIONS),
         fc.string({ unit: 'binary' }),

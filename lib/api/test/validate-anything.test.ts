@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { validateMysqlCluster, validateMysqlClusterUpdate } from '../src/validate/mysql-cluster.ts';
 import {
   validateMysqlDatabase,
@@ -73,10 +73,10 @@ const anything = fc.oneof(
 
 describe('an arbitrary value in any field', () => {
   for (const [name, good, check] of CHECKS) {
-    it(`of ${name} is validated without throwing`, () => {
+    it(`of ${name} is validated without throwing`, async () => {
       assert.deepEqual(check(good).problems, []);
       const places = fc.constantFrom(...placesOf(good));
-      fc.assert(
+      await fc.assert(
         fc.property(places, anything, (path, by) => {
           const { problems } = check(replaced(good, path, by));
           for (const { field } of problems) assert.equal(typeof field, 'string');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { quoteName } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LaterDdl } from '../src/undo/later-ddl.ts';
 
 const TABLE = { schema: 'shop', name: 't', key: { index: 'PRIMARY' } };
@@ -35,7 +35,7 @@ function after(...texts: string[]): LaterDdl {
   return ddl;
 }
 
-it('accepts an ALTER TABLE only if every clause is harmless', () => {
+it('accepts an ALTER TABLE only if every clause is harmless', async () => {
   const clauses = fc.array(fc.constantFrom(...HARMLESS, ...HARMFUL), {
     minLength: 1,
     maxLength: 3,
@@ -54,7 +54,7 @@ it('accepts an ALTER TABLE only if every clause is harmless', () => {
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 it('accepts DDL before the selected rows only if it moves no column', () => {

@@ -38,7 +38,7 @@ it(`no update is lost over ${CUTS} cut watches`, { timeout: 300_000 }, async () 
   const cuts = (): number =>
     mirrors.reduce((sum, mirror) => sum + count(mirror.rounds, 'watch unreachable'), 0);
   let writes = 0;
-  for (let checked = 0; checked < CUTS; ) {
+  for (let checked = 0; checked < CUTS;) {
     for (let n = 0; n < 50; n += 1) {
       const name = `c${Math.floor(random() * NAMES)}`;
       const dice = random();

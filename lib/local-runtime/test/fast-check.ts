@@ -1,1 +1,1 @@
-export { default as fc } from 'fast-check';
+export * as fc from 'fast-check';

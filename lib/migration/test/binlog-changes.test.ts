@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cascadesOf } from '../src/load/cascades.ts';
 import { keyValue } from '../src/load/key-values.ts';
 import { tablesChangedBy } from '../src/load/logged-statement.ts';
@@ -29,14 +29,14 @@ test('a statement changes no table, any table, or those that it names', () => {
   }
 });
 
-test('DDL on a table of any name counts as a change of it', () => {
+test('DDL on a table of any name counts as a change of it', async () => {
   const property = fc.property(anyName, anyName, (schema, name) =>
     tablesChangedBy(bytes(`TRUNCATE ${quoted(schema)}.${quoted(name)}`), '')({ schema, name }),
   );
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
-test('a cascade is read from a definition with any names', () => {
+test('a cascade is read from a definition with any names', async () => {
   const property = fc.property(
     anyName,
     anyName,
@@ -52,10 +52,10 @@ test('a cascade is read from a definition with any names', () => {
       ]);
     },
   );
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
-test('any bytes give a plain literal or a RangeError', () => {
+test('any bytes give a plain literal or a RangeError', async () => {
   const type = fc.constantFrom('int', 'char', 'binary', 'year', 'date', 'datetime', 'timestamp');
   const property = fc.property(type, fc.uint8Array({ maxLength: 12 }), (type, value) => {
     try {
@@ -65,5 +65,5 @@ test('any bytes give a plain literal or a RangeError', () => {
       if (!(error instanceof RangeError)) throw error;
     }
   });
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkConfig } from '@radondb/api';
 import { checkWorkable, MEMBER_DEFAULTS } from '@radondb/api/my-cnf';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import moment from 'moment-timezone';
 import { parse } from 'yaml';
 import { compareSettings } from '../src/check/setting-rules.ts';
@@ -89,7 +89,7 @@ test('what a spec cannot set is named with advice, and not printed to paste', ()
   assert.match(fix, /Grant these roles/);
 });
 
-test('the printed lines are YAML that admission accepts, and leave no difference', () => {
+test('the printed lines are YAML that admission accepts, and leave no difference', async () => {
   const sets = fc.constantFrom(
     ['utf8', 'utf8_bin'],
     ['utf8mb4', 'utf8mb4_general_ci'],
@@ -116,7 +116,7 @@ test('the printed lines are YAML that admission accepts, and leave no difference
       assert.ok(!reasons(compare(source, { config })).includes('warning SettingsDiffer'));
     },
   );
-  fc.assert(property, { seed: 38, numRuns: 100 });
+  await fc.assert(property, { seed: 38, numRuns: 100 });
 });
 
 test('another foreign key mode is a warning, without lines that would select the unsafe one', () => {

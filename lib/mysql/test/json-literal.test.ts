@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonLiteral } from '../src/sql/json-literal.ts';
 
 const scalarsIn = (value): number =>
@@ -8,11 +8,11 @@ const scalarsIn = (value): number =>
     ? Object.values(value ?? {}).reduce((n, it) => n + scalarsIn(it), 0)
     : 1;
 
-it('gives a type to the right scalar, whatever precedes it in the document', () => {
+it('gives a type to the right scalar, whatever precedes it in the document', async () => {
   const property = fc.property(fc.jsonValue({ stringUnit: 'binary-ascii' }), (before) => {
     const types = [...Array(scalarsIn(before)).fill('STRING'), 'DECIMAL'];
     const sql = jsonLiteral(Buffer.from(JSON.stringify([before, { k: [null, 7] }])), types);
     assert.ok(sql.endsWith(`7]}]','$[1]."k"[1]',7.)`), sql);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

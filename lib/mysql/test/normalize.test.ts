@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { normalizeStatement } from '../src/activity/normalize.ts';
 
 test('a prepared statement has the same text with and without its values', () => {
@@ -14,7 +14,7 @@ test('a prepared statement has the same text with and without its values', () =>
   assert.equal(normalizeStatement('INSERT t VALUES (1, 2),\n(3, 4) -- x'), 'INSERT t VALUES (...)');
 });
 
-test('no value survives, whatever the sql_mode and wherever the text is cut off', () => {
+test('no value survives, whatever the sql_mode and wherever the text is cut off', async () => {
   const inner = fc
     .array(fc.constantFrom('QQ', "'", '"', '\\', '`', '/*', '*/', '#', '-- ', '\n', ' ', '$$'))
     .map((parts) => parts.join(''));
@@ -31,7 +31,7 @@ test('no value survives, whatever the sql_mode and wherever the text is cut off'
       inner.map((text) => `--\n'\n${text.replaceAll(/['\\]/g, '')}'`),
       fc.constantFrom("/*!80000 'QQ */ QQ' */", '$$ QQ $$', '$a$ QQ $a$'),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.boolean().chain((hasEscapes) => fc.array(piece(hasEscapes))),
       fc.nat(300),

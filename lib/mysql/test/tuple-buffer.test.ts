@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { rowCodec, TupleBuffer, weightOf } from '../src/sql/index.ts';
 
-it('collects the same tuples as bytes that a codec writes as text', () => {
+it('collects the same tuples as bytes that a codec writes as text', async () => {
   const bytes = fc.uint8Array({ maxLength: 3000, size: 'max' });
   const columns = [
     ['int', '', fc.integer().map(String)],
@@ -21,7 +21,7 @@ it('collects the same tuples as bytes that a codec writes as text', () => {
     .tuple(...columns.map(([, , value]) => fc.option(value)), fc.constant('["TIMESTAMP"]'))
     .map((values) => values.map((it) => (it === null ? null : Buffer.from(it))));
   const buffer = new TupleBuffer();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row), fc.boolean(), (rows, hasOffsets) => {
       const codec = rowCodec(types, { hasJsonTypes: true, hasOffsets });
       const weight = rows.reduce((sum, it) => sum + codec.addTuple(it, buffer), 0);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ClusterFollower } from '../src/standalone/cluster-follower.ts';
 import { parseMemberList } from '../src/standalone/mounts.ts';
 
@@ -106,8 +106,8 @@ test('a lost member is not followed once the ConfigMap names the recovery', asyn
   assert.equal(follower.current().open, false);
 });
 
-test('the members are read whatever else the file has', () => {
-  fc.assert(
+test('the members are read whatever else the file has', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (other) => {
       const members = [other, { name: 'a', host: 'a.svc', other }];
       const text = JSON.stringify({

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseUnreachableClients, watchUnreachableClients } from '../src/unreachable-clients.ts';
 
 const hex = (value, digits) => value.toString(16).toUpperCase().padStart(digits, '0');
@@ -23,11 +23,11 @@ test('addresses are written as in the process list', () => {
     assert.deepEqual(clientsIn(line({ address, resent: 8 })), [`${text}:40000`]);
 });
 
-test('only established connections with eight unanswered packets are listed', () => {
+test('only established connections with eight unanswered packets are listed', async () => {
   const count = fc.nat(20);
   const state = fc.constantFrom(1, 4, 6, 10);
   const row = fc.record({ port: fc.nat(65_535), state, resent: count, probes: count });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(row, { selector: (it) => it.port }), (rows) => {
       const lost = rows.filter((it) => it.state === 1 && (it.resent >= 8 || it.probes >= 8));
       assert.deepEqual(

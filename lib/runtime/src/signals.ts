@@ -9,8 +9,8 @@ function ignore(): void {}
 /** Returns a signal that aborts with the reason of the first of `sources` to abort. */
 export function anySignal(...sources: readonly (AbortSignal | undefined)[]): AbortSignal {
   const signal = AbortSignal.any(sources.filter((source) => source !== undefined));
-  // Node 24 subscribes to the sources only when the first listener is added. Until then, an abort
-  // is lost if its source is garbage-collected (https://github.com/nodejs/node/issues/65995).
+  // A listener makes Node subscribe to the sources now. Some versions otherwise lose an abort
+  // if its source is garbage-collected (https://github.com/nodejs/node/issues/65995).
   signal.addEventListener('abort', ignore);
   signal.removeEventListener('abort', ignore);
   return signal;

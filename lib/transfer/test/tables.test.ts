@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ACCEPTED_SQL, quoteName, readStatement, toBytes } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isReusable, scratchSpec } from '../../../cli/src/restore/tables/scratch.ts';
 import { scratchName } from '../../kube/src/clusters/scratch.ts';
 import { Catalog } from '../src/import/catalog.ts';
@@ -39,7 +39,7 @@ const plan = (options, { definitions = [], keys = [], attached = [], objects = [
   );
 
 describe('the options', () => {
-  it('name any table, and a copy in any database', () => {
+  it('name any table, and a copy in any database', async () => {
     const name = fc.string({ unit: fc.constantFrom(...'aB.`é -\'"\\'), minLength: 1 });
     const valid = name.filter((it) => !it.endsWith(' '));
     const property = fc.property(valid, valid, valid, valid, (a, b, c, d) => {
@@ -47,7 +47,7 @@ describe('the options', () => {
         ...{ schema: a, tables: [b], toSchema: c, toTable: d, overwrite: false },
       });
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
     assert.equal(isCopy(wantedOf({ table: ['a.b'], as: 'B' })), true);
     assert.equal(isCopy(inLowerCase(wantedOf({ table: ['a.b'], as: 'B' }))), false);
   });
@@ -129,12 +129,12 @@ describe('a rewritten statement', () => {
     );
   });
 
-  it('has exactly the new name', () => {
+  it('has exactly the new name', async () => {
     const property = fc.property(fc.string({ unit: 'grapheme', minLength: 1 }), (name) => {
       const create = stagedTable(toBytes('CREATE TABLE `é` (`a` int)'), name, String);
       return readStatement(create, ACCEPTED_SQL).targets[0].name === name;
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('creates a trigger in the current schema, whichever it names', () => {

@@ -38,7 +38,7 @@ function tear(written: Buffer, random: Random): Buffer {
 /** Returns the prefix of the pending writes that survives the power loss. */
 export function survivors(pending: readonly Message[], random: Random): Message[] {
   const found: Message[] = [];
-  for (let i = 0; i < pending.length; ) {
+  for (let i = 0; i < pending.length;) {
     const work = pending[i];
     if (work === undefined) break;
     if (work.snapshot !== null) {

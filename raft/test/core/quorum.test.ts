@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { jointCommitted, jointVote, majorityCommitted, majorityVote } from '@radondb/raft/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const ids = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 7 });
 const indexes = fc.dictionary(fc.constantFrom(...'123456789'), fc.nat(50));
@@ -17,8 +17,8 @@ function naive(voters: readonly number[], acked: Record<string, number>): number
 }
 
 describe('a quorum', () => {
-  it('commits the highest index that a majority has', () => {
-    fc.assert(
+  it('commits the highest index that a majority has', async () => {
+    await fc.assert(
       fc.property(ids, indexes, (voters, acked) => {
         fc.pre(voters.length > 0);
         assert.equal(
@@ -29,8 +29,8 @@ describe('a quorum', () => {
     );
   });
 
-  it('commits only what both majorities have during joint consensus', () => {
-    fc.assert(
+  it('commits only what both majorities have during joint consensus', async () => {
+    await fc.assert(
       fc.property(ids, ids, indexes, (a, b, acked) => {
         const both = jointCommitted(new Set(a), new Set(b), (id) => acked[id]);
         const one = (voters: readonly number[]): number =>
@@ -40,8 +40,8 @@ describe('a quorum', () => {
     );
   });
 
-  it('is won or lost for good: more votes never change a decision', () => {
-    fc.assert(
+  it('is won or lost for good: more votes never change a decision', async () => {
+    await fc.assert(
       fc.property(
         ids,
         ids,
@@ -60,8 +60,8 @@ describe('a quorum', () => {
     );
   });
 
-  it('is never won by two candidates', () => {
-    fc.assert(
+  it('is never won by two candidates', async () => {
+    await fc.assert(
       fc.property(ids, votesOf, (voters, given) => {
         fc.pre(voters.length > 0);
         const votes = new Map(voters.map((id) => [id, given[id] ?? false]));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type Entry, MemoryStorage, RaftLog } from '@radondb/raft/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const entry = (index: number, term: number): Entry => ({
   index,
@@ -25,8 +25,8 @@ const termsOf = (log: RaftLog): number[] =>
   Array.from({ length: log.lastIndex() }, (_, i) => log.term(i + 1) ?? 0);
 
 describe('the log', () => {
-  it('is more up to date exactly by last term, then length', () => {
-    fc.assert(
+  it('is more up to date exactly by last term, then length', async () => {
+    await fc.assert(
       fc.property(terms, terms, (ours, theirs) => {
         const last = { index: theirs.length, term: theirs.at(-1) ?? 0 };
         const ourTerm = ours.at(-1) ?? 0;
@@ -37,8 +37,8 @@ describe('the log', () => {
     );
   });
 
-  it('keeps its entries when an old append is repeated', () => {
-    fc.assert(
+  it('keeps its entries when an old append is repeated', async () => {
+    await fc.assert(
       fc.property(terms, fc.nat(12), fc.nat(12), (list, start, count) => {
         const log = logOf(list);
         const from = Math.min(start, list.length);
@@ -50,8 +50,8 @@ describe('the log', () => {
     );
   });
 
-  it('never commits past what an append verified', () => {
-    fc.assert(
+  it('never commits past what an append verified', async () => {
+    await fc.assert(
       fc.property(terms, fc.nat(12), fc.nat(30), (list, at, commit) => {
         const log = logOf(list);
         const from = Math.min(at, list.length);
@@ -61,8 +61,8 @@ describe('the log', () => {
     );
   });
 
-  it("converges to the leader's log from any common prefix", () => {
-    fc.assert(
+  it("converges to the leader's log from any common prefix", async () => {
+    await fc.assert(
       fc.property(terms, terms, (ours, leaders) => {
         const log = logOf(ours);
         let common = 0;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkLinearizability, type Model, type Operation } from '@radondb/raft/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 interface Input {
   readonly key: string;
@@ -47,7 +47,7 @@ describe('a history is linearizable', () => {
     assert.equal(check(write(1, 0, null), read(null, 5, 6), read(null, 7, 8)), 'linearizable');
   });
 
-  it('when a real register produced it, in any order', () => {
+  it('when a real register produced it, in any order', async () => {
     const steps = fc.array(
       fc.record({
         value: fc.option(fc.nat(5), { nil: undefined }),
@@ -57,7 +57,7 @@ describe('a history is linearizable', () => {
       }),
       { maxLength: 25 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (list) => {
         let state: number | null = null;
         const history = list.map(({ value, before, after, lost }, i): Op => {

@@ -11,7 +11,7 @@ import {
   message,
 } from '@radondb/raft/core';
 import { CodecError, crc32c, decodeMessage, encodeMessage } from '@radondb/raft/node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FrameParser } from '#src/node/frames';
 import { MessageFrames } from '#src/node/message-frames';
 import { crc32cJoined } from '#src/wire/crc32c';
@@ -56,11 +56,13 @@ const anyMessage: fc.Arbitrary<Message> = rec({
 }).map(message);
 
 describe('the codec', () => {
-  it('round-trips every message', () => {
-    fc.assert(fc.property(anyMessage, (m) => assert.deepEqual(decodeMessage(encodeMessage(m)), m)));
+  it('round-trips every message', async () => {
+    await fc.assert(
+      fc.property(anyMessage, (m) => assert.deepEqual(decodeMessage(encodeMessage(m)), m)),
+    );
   });
 
-  it('decodes arbitrary bytes to a message or throws CodecError', () => {
+  it('decodes arbitrary bytes to a message or throws CodecError', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 200 }),
       fc.tuple(anyMessage, fc.nat(), fc.nat(255)).map(([m, at, value]) => {
@@ -69,7 +71,7 @@ describe('the codec', () => {
         return encoded;
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (input) => {
         try {
           decodeMessage(input);
@@ -80,7 +82,7 @@ describe('the codec', () => {
     );
   });
 
-  it('round-trips every membership change', () => {
+  it('round-trips every membership change', async () => {
     const change = rec({
       transition: fc.constantFrom<ConfChangeTransition>('auto', 'implicit', 'explicit'),
       changes: fc.array(
@@ -92,7 +94,7 @@ describe('the codec', () => {
       ),
       context: fc.uint8Array({ maxLength: 20 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(change, (one) => assert.deepEqual(decodeConfChange(encodeConfChange(one)), one)),
     );
   });
@@ -105,7 +107,7 @@ describe('crc32c', () => {
     assert.equal(crc32c(text.subarray(4), crc32c(text.subarray(0, 4))), 0xe3069283);
   });
 
-  it('matches a bitwise implementation at any length and offset', () => {
+  it('matches a bitwise implementation at any length and offset', async () => {
     const plain = (bytes: Uint8Array): number => {
       let crc = ~0;
       for (const byte of bytes) {
@@ -118,7 +120,7 @@ describe('crc32c', () => {
       fc.uint8Array({ maxLength: 60 }),
       fc.uint8Array({ minLength: 240, maxLength: 600 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(lengths, fc.nat(9), fc.nat(9), (bytes, from, cut) => {
         const to = Math.max(from, bytes.length - cut);
         assert.equal(crc32c(bytes, 0, from, to), plain(bytes.subarray(from, to)));
@@ -126,9 +128,9 @@ describe('crc32c', () => {
     );
   });
 
-  it('combines the checksums of two parts', () => {
+  it('combines the checksums of two parts', async () => {
     const part = fc.uint8Array({ maxLength: 700 });
-    fc.assert(
+    await fc.assert(
       fc.property(part, part, (a, b) => {
         const whole = Buffer.concat([a, b]);
         assert.equal(crc32cJoined(crc32c(a), crc32c(b), b.length), crc32c(whole));
@@ -151,9 +153,9 @@ describe('frames of messages', () => {
     data: new Uint8Array(bytes).fill(data),
   });
 
-  it('round-trip every message, including those that share entries', () => {
+  it('round-trip every message, including those that share entries', async () => {
     const lists = fc.array(fc.nat(255), { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyMessage, lists, fc.constantFrom(1, 1500, 5000), (m, values, bytes) => {
         const frames = new MessageFrames();
         const entries = values.map(entryOf(bytes));
@@ -171,11 +173,11 @@ describe('frames of messages', () => {
     );
   });
 
-  it('are parsed from any chunking, without retaining a chunk', () => {
+  it('are parsed from any chunking, without retaining a chunk', async () => {
     const frames = new MessageFrames();
     const sizes = fc.array(fc.constantFrom(10, 5000, 70_000, 200_000), { maxLength: 4 });
     const cuts = fc.constantFrom(7, 1000, 65_536, 1_000_000);
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, cuts, (lengths, cut) => {
         const sent = lengths.map((bytes, i) =>
           message({ type: 'append', to: 2, index: i, entries: [entryOf(bytes)(i + 1, i)] }),

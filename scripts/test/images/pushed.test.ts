@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { ARCHITECTURES } from '@radondb/binaries';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { layerOf } from '../../src/images/layer.ts';
 import { ImageInputError } from '../../src/images/lock.ts';
 import { imageOf, layoutEntries, layoutFiles } from '../../src/images/oci.ts';
@@ -32,9 +32,9 @@ suite('pushing the images', () => {
     );
   });
 
-  test('any text is refused or gives a name that is safe in YAML and in a command', () => {
+  test('any text is refused or gives a name that is safe in YAML and in a command', async () => {
     const unit = fc.constantFrom(...'ab1./:-_ $"\n#');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 10 }), (text) => {
         try {
           assert.match(parseRegistry(text), /^[a-z0-9][a-z0-9.:/_-]*$/);

@@ -1,12 +1,7 @@
 /** What an API server has to make of an object: data, so that every API server can be asked. */
 
 export type Kind =
-  | 'MysqlCluster'
-  | 'MysqlUser'
-  | 'MysqlDatabase'
-  | 'Backup'
-  | 'BackupSchedule'
-  | 'Restore';
+  'MysqlCluster' | 'MysqlUser' | 'MysqlDatabase' | 'Backup' | 'BackupSchedule' | 'Restore';
 export type Spec = Readonly<Record<string, unknown>>;
 
 /** One rule: what it lets through and what it refuses. */

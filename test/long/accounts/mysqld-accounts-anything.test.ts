@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import type { EnsureAccountRequest } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RowDataPacket } from 'mysql2/promise';
 import { accountsOnServers, aGrant, anAccount, skip } from '../../support/accounts-on-servers.ts';
 import mysql from '../../support/mysql2.ts';
@@ -49,7 +49,7 @@ describe('any account on a real server', { skip }, () => {
     );
     const before_ = await query('SELECT COUNT(*) AS n FROM a_b.t');
     await fc.assert(
-      fc.asyncProperty(nasty, nasty, nasty, nasty, async (user, schema, password, host) => {
+      fc.property(nasty, nasty, nasty, nasty, async (user, schema, password, host) => {
         const request = anAccount({
           user,
           password,
@@ -130,7 +130,7 @@ describe('any account on a real server', { skip }, () => {
       .array(grant, { maxLength: 4 })
       .filter((list) => new Set(list.map((it) => `${it.schema}.${it.table}`)).size === list.length);
     await fc.assert(
-      fc.asyncProperty(grants, async (list) => {
+      fc.property(grants, async (list) => {
         await settle(anAccount({ grants: list }));
       }),
       { seed, numRuns: 40, endOnFailure: true },

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { backupFolder } from '@radondb/api/backup';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readBackup } from '../../../lib/backup/src/backups/catalog.ts';
 import { readRecords, updateChecks } from '../../../lib/backup/src/backups/records.ts';
 import { proveRecovery } from '../../../lib/backup/src/job/prove.ts';
@@ -83,7 +83,7 @@ describe('a recovery proof', { skip: 'reason' in found ? found.reason : false },
     // Columns that are generated from a TIMESTAMP really differ after a replay in another time zone.
     for (const step of steps.filter(([create]) => !create.includes('DATE(at)')))
       await write(...step);
-    const rows = fc.sample(fc.tuple(...TYPES.map(([, it]) => fc.option(it))), {
+    const rows = await fc.sample(fc.tuple(...TYPES.map(([, it]) => fc.option(it))), {
       seed,
       numRuns: 100,
     });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { name, TYPES } from '../../support/column-values.ts';
 import { eventually, findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
 import { finish, openSingleServer, type SingleServer } from '../../support/single-server.ts';
@@ -39,7 +39,9 @@ describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
       `CREATE TABLE types.${table} (id INT AUTO_INCREMENT PRIMARY KEY, id2 INT DEFAULT (7), v INT AS (id2 + 1), ${definitions}, s INT AS (id2 * 2) STORED)`,
     );
     const row = fc.tuple(...TYPES.map(([, value]) => fc.option(value, { nil: 'NULL' })));
-    const rows = fc.sample(row, { seed, numRuns: 1500 }).map((values, id) => `(${id}, ${values})`);
+    const rows = (await fc.sample(row, { seed, numRuns: 1500 })).map(
+      (values, id) => `(${id}, ${values})`,
+    );
     await run(`INSERT INTO types.${table} (id, ${columns}) VALUES ${rows}`);
     await load(await dump('types'), '--database', 'copy');
     for (const [at, column] of columns.entries()) {

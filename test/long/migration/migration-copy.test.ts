@@ -4,7 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { readAccounts } from '@radondb/migration/accounts';
 import { checkSource } from '@radondb/migration/check';
 import { compareServers } from '@radondb/mysql/rows';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { name, TYPES } from '../../support/column-values.ts';
@@ -113,7 +113,9 @@ for (const { series, installation, skip } of sources) {
       await target.forgetTransactions();
       const definitions = TYPES.map(([type], at) => `${columns[at]} ${type}`);
       const row = fc.tuple(...TYPES.map(([, value]) => fc.option(value, { nil: 'NULL' })));
-      const rows = fc.sample(row, { seed, numRuns: 600 }).map((values, id) => `(${id}, ${values})`);
+      const rows = (await fc.sample(row, { seed, numRuns: 600 })).map(
+        (values, id) => `(${id}, ${values})`,
+      );
       await source.sql(
         ...DEFINITIONS,
         ...LEDGER,
@@ -123,7 +125,9 @@ for (const { series, installation, skip } of sources) {
         `INSERT INTO ${table} (id, ${columns}) VALUES ${rows}`,
       );
       for (const [at, [type, value]] of KEYS) {
-        const keys = fc.sample(value, { seed, numRuns: 60 }).map((key, id) => `(${key}, ${id})`);
+        const keys = (await fc.sample(value, { seed, numRuns: 60 })).map(
+          (key, id) => `(${key}, ${id})`,
+        );
         await source.sql(
           `CREATE TABLE types.key${at} (k ${type.replace(' NULL', " DEFAULT '2001-01-01'")}, id INT, PRIMARY KEY (k, id))`,
           `INSERT INTO types.key${at} (k, id) VALUES ${keys}`,
@@ -258,7 +262,10 @@ for (const { series, installation, skip } of sources) {
       };
       for (const [at, [type, values]] of TYPES.entries()) {
         const other = `(SELECT c FROM (SELECT ${columns[at]} AS c FROM ${table} WHERE ${columns[at]} IS NOT NULL) AS o`;
-        const [right, wrong] = nearly[type] ?? [fc.sample(values, { seed, numRuns: 1 })[0], null];
+        const [right, wrong] = nearly[type] ?? [
+          (await fc.sample(values, { seed, numRuns: 1 }))[0],
+          null,
+        ];
         const set = (value) => `UPDATE ${table} SET ${columns[at]} = ${value} WHERE id = 300`;
         await source.sql(set(right));
         await target.sql(`DO WAIT_FOR_EXECUTED_GTID_SET('${await source.gtids()}', 30)`);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareServers } from '@radondb/mysql/rows';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { TYPES } from '../../support/column-values.ts';
@@ -171,7 +171,7 @@ for (const [series, { installation, skip }] of Object.entries(sources)) {
         await source.sql(`SET binlog_row_image = ${image}`);
         t.after(() => source.sql('SET sql_mode = DEFAULT, binlog_row_image = FULL'));
         for (const [at, [type, value]] of keys.entries()) {
-          const values = fc.sample(value, { seed, numRuns: 30 });
+          const values = await fc.sample(value, { seed, numRuns: 30 });
           await source.sql(
             `CREATE TABLE key${at} (n INT, t TEXT, k ${type.replace(' NULL', " DEFAULT '2001-01-01'")}, id INT, PRIMARY KEY (k, id))`,
             `INSERT INTO key${at} (t, k, id) VALUES ${list(30, (id) => `'t', ${values[id]}, ${id}`)}`,
@@ -183,7 +183,7 @@ for (const [series, { installation, skip }] of Object.entries(sources)) {
             `UPDATE key${at} SET n = 1 WHERE id % 3 = 0`,
             `DELETE FROM key${at} WHERE id % 3 = 1`,
             `UPDATE key${at} SET id = id + 100 WHERE id % 3 = 2`,
-            `INSERT INTO key${at} (k, id) VALUES (${fc.sample(value, { seed, numRuns: 1 })}, 999)`,
+            `INSERT INTO key${at} (k, id) VALUES (${await fc.sample(value, { seed, numRuns: 1 })}, 999)`,
           );
         await finish();
         const unusable = /^(FLOAT|DOUBLE|DECIMAL|BIT|ENUM|SET|TIME\()/;

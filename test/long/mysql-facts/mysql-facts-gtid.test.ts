@@ -9,7 +9,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RowDataPacket } from 'mysql2/promise';
 import { findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
 import { testSeed } from '../../support/seed.ts';
@@ -72,7 +72,7 @@ describe('sets of GTIDs', { skip }, () => {
   it('are united, subtracted, intersected, compared and written by us as by the server, tags included (fact 8)', async () => {
     assert.ok('installation' in found);
     const seed = testSeed();
-    const pairs = fc.sample(aPair, { seed, numRuns: PAIRS });
+    const pairs = await fc.sample(aPair, { seed, numRuns: PAIRS });
     const sandbox = await openMysqldSandbox(found.installation);
     try {
       const admin = await adminOf(sandbox, await sandbox.running('a'));

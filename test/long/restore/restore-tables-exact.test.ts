@@ -1,7 +1,7 @@
 /** A table restore gives back generated SQL exactly, whatever the settings of the server. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TYPES } from '../../support/column-values.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { contentOf, ordinarySql } from '../../support/ordinary-sql.ts';
@@ -21,13 +21,13 @@ const SETTINGS = [
   ],
 ];
 
-function allTypes(own: number): string[] {
+async function allTypes(own: number): Promise<string[]> {
   const names = TYPES.map((_, at) => `c${at}`);
   const row = fc.tuple(...TYPES.map(([, value]) => fc.option(value, { nil: 'NULL' })));
   return [
     "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'",
     `CREATE TABLE gen_types (id SERIAL, ${TYPES.map(([type], at) => `c${at} ${type}`)}) CHARSET utf8mb4`,
-    `INSERT INTO gen_types (id, ${names}) VALUES ${fc.sample(row, { seed: own, numRuns: 300 }).map((it, id) => `(${id}, ${it})`)}`,
+    `INSERT INTO gen_types (id, ${names}) VALUES ${(await fc.sample(row, { seed: own, numRuns: 300 })).map((it, id) => `(${id}, ${it})`)}`,
   ];
 }
 
@@ -61,7 +61,12 @@ for (const series of [
         const steps = ordinarySql(seed + at, { hasFragile: true })
           .take(STEPS)
           .toArray();
-        await scratch('CREATE DATABASE shop', 'USE shop', ...steps.flat(), ...allTypes(seed + at));
+        await scratch(
+          'CREATE DATABASE shop',
+          'USE shop',
+          ...steps.flat(),
+          ...(await allTypes(seed + at)),
+        );
         const expected = await read(scratch);
         for (const overwrite of [false, true]) {
           await servers.restore(

@@ -1,7 +1,7 @@
 /** A table restore loads rows in several sessions. RADONDB_MYSQLD selects the series. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
 import { TYPES } from '../../support/column-values.ts';
 import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
@@ -107,7 +107,7 @@ describe('the sessions of a table restore', { skip: 'reason' in found && found.r
       live('SET GLOBAL time_zone = DEFAULT, character_set_server = DEFAULT, sql_mode = DEFAULT');
     t.after(reset);
     const row = fc.tuple(...TYPES.map(([, value]) => fc.option(value, { nil: 'NULL' })));
-    const rows = fc.sample(row, { seed, numRuns: 400 });
+    const rows = await fc.sample(row, { seed, numRuns: 400 });
     await scratch(
       "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'",
       `CREATE TABLE shop.\`größe数\` (id SERIAL PRIMARY KEY, pad TEXT, ${TYPES.map(([type], at) => `\`é数${at}\` ${type}`)})`,

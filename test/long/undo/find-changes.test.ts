@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { searchInPages } from '../../../cli/src/find/pages.ts';
 import { inherit } from '../../../lib/backup/src/archiver/lineage.ts';
 import { findStatements } from '../../../lib/backup/src/restore/find.ts';
@@ -43,7 +43,7 @@ describe('backup find --table', { skip: 'reason' in found && found.reason }, () 
       types.push(['VECTOR(2)', fc.constant("TO_VECTOR('[1,2]')")]);
     const columns = types.map(([type], n) => `c${n} ${type}`);
     const row = fc.tuple(...types.map(([, value]) => fc.option(value, { nil: 'NULL' })));
-    const rows = fc.sample(row, { seed: 1, numRuns: 60 });
+    const rows = await fc.sample(row, { seed: 1, numRuns: 60 });
     const values = rows.map(
       (it, id) => `(${id}, JSON_OBJECT('a', REPEAT('x', 99), 'z', JSON_ARRAY(1)), ${it})`,
     );

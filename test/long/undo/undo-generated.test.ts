@@ -1,7 +1,7 @@
 /** Each generated transaction, or set of them, is either undone exactly, or refused for a documented reason. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { name, TYPES } from '../../support/column-values.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { eventually } from '../../support/mysqld-sandbox.ts';
@@ -188,7 +188,7 @@ for (const series of ['8.4', '9.7'] as const) {
       const vector = ['VECTOR(2)', fc.constantFrom("TO_VECTOR('[1,2]')", "TO_VECTOR('[0.1]')")];
       const types = [...TYPES, ['JSON', TYPED_JSON], ...(series === '9.7' ? [vector] : [])];
       let undone = 0;
-      for (const scenario of fc.sample(scenarios(types), { seed, numRuns: RUNS })) {
+      for (const scenario of await fc.sample(scenarios(types), { seed, numRuns: RUNS })) {
         const {
           columns,
           key: [type, key],
@@ -253,7 +253,11 @@ for (const series of ['8.4', '9.7'] as const) {
     it('in sets, among the writes of others', async (t) => {
       let skipped = 0;
       const arbitrary = interleavings([...TYPES, ['JSON', TYPED_JSON]]);
-      for (const scenario of fc.sample(arbitrary, { seed, numRuns: RUNS, unbiased: true })) {
+      for (const scenario of await fc.sample(arbitrary, {
+        seed,
+        numRuns: RUNS,
+        plugins: [fc.unbiased()],
+      })) {
         const { statements, conflicts, gone } = modelOf(scenario.steps);
         const canRevert =
           conflicts.length === 0 ||

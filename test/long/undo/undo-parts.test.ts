@@ -1,7 +1,7 @@
 /** Undos that revert only parts of transactions, and those that finish them, on a real server. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { testSeed } from '../../support/seed.ts';
 import { openUndoServer } from '../../support/undo-server.ts';
@@ -65,10 +65,10 @@ describe('partial undos', { skip }, () => {
     });
     const content = async () => [await rows('t'), await rows('u'), await rows('log')];
     let applied = 0;
-    for (const it of fc.sample(scenario, {
+    for (const it of await fc.sample(scenario, {
       seed: testSeed('UNDO_SEED'),
       numRuns: 15,
-      unbiased: true,
+      plugins: [fc.unbiased()],
     })) {
       await run(
         'DROP TABLE IF EXISTS t, u, log',

@@ -4,8 +4,7 @@ import { connect, createServer } from 'node:net';
 
 /** What was said, in base64, or what holds at this moment, as the test of the proxy's protocol reads it. */
 export type Recorded =
-  | readonly ['client' | 'server', string]
-  | readonly ['expect', Readonly<Record<string, unknown>>];
+  readonly ['client' | 'server', string] | readonly ['expect', Readonly<Record<string, unknown>>];
 
 export interface Tap {
   readonly port: number;

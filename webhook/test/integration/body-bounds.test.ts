@@ -20,12 +20,12 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const MANIFEST = new URL('../../../manifests/base/webhook.yaml', import.meta.url);
 
 describe('the counted values of a body', () => {
-  it('are never fewer than JSON.parse creates', () => {
+  it('are never fewer than JSON.parse creates', async () => {
     const count = (value: unknown): number =>
       typeof value === 'object' && value !== null
         ? 1 + Object.values(value).reduce((sum: number, it) => sum + count(it), 0)
         : 1;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const values = count(value);
         const body = Buffer.from(JSON.stringify(value));

@@ -103,7 +103,7 @@ describe('garbage through the real HTTPS server', () => {
 
   it('in the shape of reviews is answered as a review', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         path,
         maybe(kindName),
         maybe(fc.constantFrom('CREATE', 'UPDATE', 'DELETE')),
@@ -129,7 +129,7 @@ describe('garbage through the real HTTPS server', () => {
   it('in the place of any field of the envelope is answered', async () => {
     const fields = Object.keys(aReview()['request'] as object);
     await fc.assert(
-      fc.asyncProperty(path, fc.constantFrom(...fields), garbage, async (where, field, value) => {
+      fc.property(path, fc.constantFrom(...fields), garbage, async (where, field, value) => {
         const body = JSON.stringify(aReview({ [field]: value }));
         assertWellFormed(await call(webhook, { path: where, body }));
       }),
@@ -152,7 +152,7 @@ describe('garbage through the real HTTPS server', () => {
       fc.nat(good.length).map((length) => good.subarray(0, length)),
     );
     await fc.assert(
-      fc.asyncProperty(path, bytes, async (where, body) => {
+      fc.property(path, bytes, async (where, body) => {
         assertWellFormed(await call(webhook, { path: where, body }));
       }),
       { numRuns: 300 },
@@ -210,7 +210,7 @@ describe('garbage through the real HTTPS server', () => {
       ),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(line, { maxLength: 12 }), async (lines) => {
+      fc.property(fc.array(line, { maxLength: 12 }), async (lines) => {
         const socket = await handshake(webhook);
         await new Promise<void>((resolve, reject) => {
           socket.on('error', () => undefined).on('close', () => resolve());

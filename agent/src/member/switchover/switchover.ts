@@ -223,7 +223,7 @@ async function prepareWhileOpen(
   const beganAtMs = clock.monotonicMs();
   const untilMs = beganAtMs + deadlineMs;
   await server.sql.isQuiet();
-  for (let previousMs = Infinity; ; ) {
+  for (let previousMs = Infinity; ;) {
     const lagMs = await catchUpOnce(context, to, untilMs);
     // Relax the limit over time, because on a busy machine the request alone can exceed it.
     const waitedMs = clock.monotonicMs() - beganAtMs;

@@ -164,7 +164,7 @@ class Run {
 
   #writeFor(ms: number, stop: () => boolean): void {
     const world = this.#world;
-    for (const end = world.now + ms; world.now < end && !stop(); ) {
+    for (const end = world.now + ms; world.now < end && !stop();) {
       world.touched = true;
       clientWrites(world);
       this.#until(world.now + 1_000, () => false);

@@ -25,14 +25,7 @@ type Exit = {
   readonly generation: number;
 };
 type Verb =
-  | keyof MysqldSql
-  | 'start'
-  | 'clone'
-  | 'scan'
-  | 'saveEvidence'
-  | 'rewind'
-  | 'initialise'
-  | 'stop';
+  keyof MysqldSql | 'start' | 'clone' | 'scan' | 'saveEvidence' | 'rewind' | 'initialise' | 'stop';
 
 export class UnreachableError extends Error {
   readonly code = 'MYSQL_UNREACHABLE';

@@ -28,7 +28,7 @@ export function lastRunMs(spec: CronSpec, afterMs: number, nowMs: number): numbe
   };
   let last = dueAfter(afterMs);
   // A binary search, because a year of downtime has half a million minutes.
-  for (let high = nowMs; last !== null && high - last >= 60_000; ) {
+  for (let high = nowMs; last !== null && high - last >= 60_000;) {
     const middle = Math.floor((last + high) / 2);
     const later = dueAfter(middle);
     if (later === null) high = middle;

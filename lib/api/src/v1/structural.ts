@@ -1,9 +1,6 @@
 /** The reasons that the API server allows for a failed rule. */
 export type RuleReason =
-  | 'FieldValueInvalid'
-  | 'FieldValueForbidden'
-  | 'FieldValueRequired'
-  | 'FieldValueDuplicate';
+  'FieldValueInvalid' | 'FieldValueForbidden' | 'FieldValueRequired' | 'FieldValueDuplicate';
 
 /**
  * An entry of `x-kubernetes-validations`: a CEL expression over `self`, and `oldSelf` in updates.

@@ -184,7 +184,7 @@ export async function openSegment(
 }> {
   const rest = store.get(key, call)[Symbol.asyncIterator]();
   try {
-    for (let bytes = Buffer.alloc(0); bytes.length < MAX_HEADER_BYTES; ) {
+    for (let bytes = Buffer.alloc(0); bytes.length < MAX_HEADER_BYTES;) {
       const chunk = await rest.next();
       if (chunk.done === true) break;
       bytes = Buffer.concat([bytes, chunk.value]);

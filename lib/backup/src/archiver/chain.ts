@@ -76,7 +76,7 @@ export function followArchive(start: GtidSet, archive: Archive): Chain {
     .map(({ span }) => span);
   const canContinue = isContinued(start, archive);
   // Members log some transactions in different orders, so a later span can unblock an earlier one.
-  for (let count = -1; canContinue && count !== blocked.length; ) {
+  for (let count = -1; canContinue && count !== blocked.length;) {
     count = blocked.length;
     blocked = blocked.filter((span) => {
       if (!containsGtids(reached, span.before)) return true;

@@ -75,7 +75,7 @@ async function digested(encoded: Chunks): Promise<{ chunks: Chunks; stored?: Dig
     for (let chunk = ahead.shift(); chunk !== undefined; chunk = ahead.shift()) yield chunk;
     yield* measured.chunks;
   }
-  for (let bytes = 0; bytes <= DIGESTED_BYTES * 1.05; ) {
+  for (let bytes = 0; bytes <= DIGESTED_BYTES * 1.05;) {
     const next = await rest.next();
     if (next.done === true) return { chunks: chunks(), stored: measured.digest() };
     ahead.push(next.value);

@@ -167,7 +167,7 @@ export function rangesWithData(
   present?: Buffer,
 ): readonly [number, number][] {
   const ranges: [number, number][] = [];
-  for (let from = 0; from < chunk.length; ) {
+  for (let from = 0; from < chunk.length;) {
     const to = Math.min(chunk.length, from + BLOCK_BYTES - ((position + from) % BLOCK_BYTES));
     const [old, at] = present === undefined ? [ZEROS, 0] : [present, from];
     if (old.compare(chunk, from, to, at, at + to - from) !== 0) {
@@ -185,7 +185,7 @@ export async function writeAt(
   bytes: Uint8Array,
   position: number,
 ): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     done += (await file.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
   }
 }

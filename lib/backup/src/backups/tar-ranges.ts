@@ -56,7 +56,7 @@ export async function* packRange(folder: string, list: FileList, { from, to }: B
 
 async function* readRange(path: string, from: number, to: number): Chunks {
   await using file = await open(path, 'r');
-  for (let position = from; position < to; ) {
+  for (let position = from; position < to;) {
     const buffer = Buffer.allocUnsafe(Math.min(READ_BYTES, to - position));
     const { bytesRead } = await file.read(buffer, 0, buffer.length, position);
     if (bytesRead === 0) throw new Error(`${path} has become shorter during the backup`);

@@ -116,7 +116,7 @@ async function readTime(sql: Sessions, signal: AbortSignal): Promise<number> {
 }
 
 async function cloneWhenFree(job: Job, order: CloneOrder, connections: Connections): Promise<void> {
-  for (const deadline = performance.now() + BUSY_PATIENCE_MS; ; ) {
+  for (const deadline = performance.now() + BUSY_PATIENCE_MS; ;) {
     try {
       return await clone(job, order, connections);
     } catch (error) {
@@ -178,7 +178,7 @@ async function followProgress(
 ): Promise<never> {
   const query = `SELECT COALESCE(SUM(ESTIMATE), 0) AS total, COALESCE(SUM(DATA), 0) AS done
     FROM performance_schema.clone_progress`;
-  for (let before = 0; ; ) {
+  for (let before = 0; ;) {
     await sleep(WATCH_MS, undefined, { signal });
     const use = { what: 'read the progress', deadlineMs: UNLIMITED_MS, signal };
     const row = only(await sql.use(use, (session) => session.rows(query)), use.what);

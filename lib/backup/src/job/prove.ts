@@ -116,7 +116,7 @@ async function awaitArchive(
   { base, target }: Pair,
   patienceMs: number,
 ): Promise<ReturnType<typeof planReplay>> {
-  for (const endMs = performance.now() + patienceMs; ; ) {
+  for (const endMs = performance.now() + patienceMs; ;) {
     const reader = new TimelineReader(store, { signal, saves: timeline });
     const content = await reader.within(timeline, { after: parseGtidSet(base.gtids) });
     const plan = planReplay(content, base, target);

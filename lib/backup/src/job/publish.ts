@@ -43,7 +43,7 @@ export async function isSettled(
   { source, manifest }: Pick<Publication, 'source' | 'manifest'>,
 ): Promise<boolean> {
   job.report({ phase: 'Settling', message: 'Waiting until all transactions are acknowledged' });
-  for (const deadline = performance.now() + SETTLE_PATIENCE_MS; performance.now() < deadline; ) {
+  for (const deadline = performance.now() + SETTLE_PATIENCE_MS; performance.now() < deadline;) {
     const { verdict } = await source.check(manifest.donor, manifest.gtids, job.signal);
     if (verdict !== 'pending') return verdict === 'settled';
     await sleep(SETTLE_PAUSE_MS, undefined, { signal: job.signal });

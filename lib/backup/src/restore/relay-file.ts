@@ -130,7 +130,7 @@ export function select(
 async function download({ binlog }: OpenedSegment, spool: FileHandle): Promise<void> {
   let position = 0;
   for await (const chunk of binlog) {
-    for (let done = 0; done < chunk.length; )
+    for (let done = 0; done < chunk.length;)
       done += (await spool.write(chunk, done, chunk.length - done, position + done)).bytesWritten;
     position += chunk.length;
   }
@@ -152,7 +152,7 @@ function rangesOf(transactions: readonly ScannedTransaction[]): readonly Range[]
 }
 
 async function copy(from: FileHandle, range: Range, to: FileHandle, buffer: Buffer): Promise<void> {
-  for (let at = range.offset; at < range.end; ) {
+  for (let at = range.offset; at < range.end;) {
     const { bytesRead } = await from.read(buffer, 0, Math.min(buffer.length, range.end - at), at);
     if (bytesRead === 0) throw new Error('A downloaded segment is shorter than its transactions');
     await to.writeFile(buffer.subarray(0, bytesRead));

@@ -105,7 +105,7 @@ async function planFromSegments(
     point.kind === 'time'
       ? lastCommitMs * 1_000 > point.unixUs
       : 'gtid' in point && containsGtids(gtids, point.gtid);
-  for (let margin = 1, isCompared = false; ; ) {
+  for (let margin = 1, isCompared = false; ;) {
     const { archive } = await reader.joined(timeline, { after, isEnd, margin });
     try {
       const plan = planRestore({ ...content, archive }, point);

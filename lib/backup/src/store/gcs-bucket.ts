@@ -1,6 +1,6 @@
 /** A bucket of Google Cloud Storage. */
 import { createHash } from 'node:crypto';
-import { type EventEmitter, once } from 'node:events';
+import { once } from 'node:events';
 import type { Storage } from '@google-cloud/storage';
 import type { GcsSettings, StoreAccess } from '@radondb/api/backup';
 import {
@@ -91,11 +91,9 @@ class GcsBucket implements Bucket {
     // Backups and segments have checksums of their own, and the SDK's is slow.
     const options = { validation: false, decompress: false, ...(from && { start: from.offset }) };
     const body = file.createReadStream(options as Parameters<typeof file.createReadStream>[0]);
-    let headers: Record<string, string | undefined> = {};
-    body.once('response', (response: EventEmitter & { headers: typeof headers }) => {
+    let headers = new Headers();
+    body.once('response', (response: { headers: Headers }) => {
       ({ headers } = response);
-      // The SDK pipes it twice, which would print a warning for every download.
-      response.setMaxListeners(0);
     });
     // The reader sees an error when it iterates.
     body.on('error', () => {});
@@ -103,13 +101,13 @@ class GcsBucket implements Bucket {
       body.destroy();
       missing('object')(withMessageOfBody(error));
     });
-    const size = Number(headers['x-goog-stored-content-length']);
-    const bytes = Number(headers['content-length'] ?? size - (from?.offset ?? 0));
-    return { body, bytes, version: headers['x-goog-generation'] ?? '' };
+    const size = Number(headers.get('x-goog-stored-content-length'));
+    const bytes = Number(headers.get('content-length') ?? size - (from?.offset ?? 0));
+    return { body, bytes, version: headers.get('x-goog-generation') ?? '' };
   }
 
   async list({ prefix, byFolder, from, token }: Query): Promise<Page> {
-    const [, , answer] = await (await this.#bucket()).getFiles({
+    const [, , response] = await (await this.#bucket()).getFiles({
       prefix,
       ...(byFolder && { delimiter: '/' }),
       ...(from !== undefined && { startOffset: from }),
@@ -118,6 +116,7 @@ class GcsBucket implements Bucket {
       maxResults: PAGE_SIZE,
       fields: 'items(name,size,timeCreated),prefixes,nextPageToken',
     });
+    const { data: answer } = response as { data: unknown };
     // The SDK would take the page of a proxy for an empty listing.
     if (typeof answer !== 'object') throw new Error('The answer is not a listing');
     const { items = [], prefixes = [], nextPageToken } = answer as Listing;
@@ -151,7 +150,7 @@ class GcsBucket implements Bucket {
     signal: AbortSignal,
   ): Promise<void> {
     const end = offset + body.length;
-    const { authClient } = await this.#client();
+    const { authClient } = (await this.#client()).storageTransport;
     const { status, headers } = await authClient
       .request({
         ...{ method: 'PUT', url: session, body, signal },

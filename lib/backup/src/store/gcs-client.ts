@@ -18,22 +18,21 @@ export async function gcsClients(
 ): Promise<() => Promise<Storage>> {
   const { Storage } = await import('@google-cloud/storage');
   const { Compute, JWT, OAuth2Client } = await import('google-auth-library');
-  const create = (authClient: AuthClient): Storage => {
-    const storage = new Storage({
+  const create = (authClient: AuthClient): Storage =>
+    new Storage({
       ...(endpoint !== undefined && { apiEndpoint: endpoint }),
       authClient,
       useAuthWithCustomEndpoint: true,
+      // No request needs a project. Without one, the SDK would ask gcloud and the metadata server.
+      projectId: 'unused',
       // BucketStore repeats requests itself, because it must also outlast a rotation of credentials.
       retryOptions: { autoRetry: false },
     });
-    // When a download ends early, the SDK closes every connection of its own pool, even busy ones.
-    storage.interceptors.push({ request: (it) => ({ uri: '', ...it, forever: false }) });
-    return storage;
-  };
   if (secret === null) {
-    const storage = create(new Compute());
+    const identity = new Compute();
+    const storage = create(identity);
     return async () => {
-      await storage.authClient.getAccessToken().catch((error: unknown) => {
+      await identity.getAccessToken().catch((error: unknown) => {
         const [line] = messageOf(error).split('\n', 1);
         const problem = `No credentialsSecret is set, and the pod has no workload identity: the metadata server gave no token (${line})`;
         throw new StoreError('STORE_CREDENTIALS', problem);

@@ -48,7 +48,7 @@ export async function sendParts(
   };
   try {
     for await (const chunk of body) {
-      for (let offset = 0; offset < chunk.length; ) {
+      for (let offset = 0; offset < chunk.length;) {
         if (filled === partBytes) {
           start(false);
           const oldest = sending.length === buffers ? sending.shift() : undefined;

@@ -283,7 +283,7 @@ class S3Store implements Store {
       const problem = `Cannot list ${this.description}/${folder}: the store does not continue a truncated listing`;
       throw new StoreError('STORE_MISCONFIGURED', problem);
     };
-    for (let token: string | undefined; ; ) {
+    for (let token: string | undefined; ;) {
       const input = { ...where, StartAfter, ContinuationToken: token };
       const page = await this.#request('list', folder, call, (http) =>
         this.#client.send(new ListObjectsV2Command(input), http),
@@ -293,7 +293,7 @@ class S3Store implements Store {
       if (page.IsTruncated !== true) return;
       token = requireProgress(token, page.NextContinuationToken);
     }
-    for (let marker = StartAfter; ; ) {
+    for (let marker = StartAfter; ;) {
       const input = { ...where, Marker: marker };
       const page = await this.#request('list', folder, call, (http) =>
         this.#client.send(new ListObjectsCommand(input), http),

@@ -152,7 +152,7 @@ export class VolumeStore implements Store {
 
   /** Sorted as keys are. Folders end with a slash, and temporary files are left out. */
   async *#names(folder: string, isWanted: (name: string) => boolean): AsyncGenerator<string> {
-    for (let last: string | undefined = ''; last !== undefined; ) {
+    for (let last: string | undefined = ''; last !== undefined;) {
       const after: string = last;
       const isNext = (name: string) => name > after && !name.startsWith('.') && isWanted(name);
       const page = await this.#firstNames(this.#path(folder), isNext);

@@ -19,7 +19,7 @@ export async function consistsOf(stored: Chunks, parts: readonly WrittenPart[]):
   const left = parts.filter(({ bytes }) => bytes > 0);
   let [digest, filled] = [createHash('md5'), 0];
   for await (const chunk of stored) {
-    for (let offset = 0; offset < chunk.length; ) {
+    for (let offset = 0; offset < chunk.length;) {
       const [part] = left;
       if (part === undefined) return false;
       const piece = chunk.subarray(offset, offset + part.bytes - filled);

@@ -269,7 +269,7 @@ export class PlannedReversal implements Reversal {
 
   /** Makes a conflict of each row whose ID the query returns. */
   async #reject(query: string, afterQuery?: () => Promise<void>): Promise<void> {
-    for (let last = 0, count = IDS_PER_QUERY; count === IDS_PER_QUERY; ) {
+    for (let last = 0, count = IDS_PER_QUERY; count === IDS_PER_QUERY;) {
       const ids = await this.#parts.session.sql.rows(
         `SELECT id FROM (${query}) found (id) WHERE id > ${last} ORDER BY id LIMIT ${IDS_PER_QUERY}`,
       );

@@ -63,7 +63,7 @@ export class Records {
 
   /** The digests in a list of skipped rows. */
   async *skippedRows(list: string): AsyncGenerator<string> {
-    for (let last = '', count = DIGESTS_PER_QUERY; count === DIGESTS_PER_QUERY; ) {
+    for (let last = '', count = DIGESTS_PER_QUERY; count === DIGESTS_PER_QUERY;) {
       const rows = await this.#sql.rows(
         `SELECT digest FROM ${SKIPPED} WHERE list = ${textLiteral(list)} AND digest > ${textLiteral(last)} ORDER BY digest LIMIT ${DIGESTS_PER_QUERY}`,
       );

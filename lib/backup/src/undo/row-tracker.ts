@@ -147,7 +147,7 @@ export class RowTracker {
 }
 
 export function* changesOf({ type, images }: PackedRows): Generator<RowChange> {
-  for (let at = 0; at < images.length; )
+  for (let at = 0; at < images.length;)
     yield {
       from: type === WRITE_ROWS ? undefined : images[at++],
       to: type === DELETE_ROWS ? undefined : images[at++],

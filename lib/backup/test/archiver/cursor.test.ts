@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { EMPTY_GTIDS, GtidSetBuilder, unionGtids } from '@radondb/api/gtid';
 import { binlogHead, TransactionScanner } from '@radondb/mysql/binlog';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commitUsOf } from '../../../mysql/src/binlog/commit-time.ts';
 import { LogBuilder, OTHER_UUID, UUID, varlen } from '../../../mysql/test/binlog/log-builder.ts';
 import { BinlogCursor } from '../../src/archiver/cursor.ts';
@@ -24,7 +24,7 @@ test('the cuts are exactly the wanted and settled transactions, however the file
     unsettled: fc.nat(2),
     rotates: fc.oneof({ weight: 4, arbitrary: fc.constant(false) }, fc.constant(true)),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(step, { maxLength: 20 }),
     fc.constantFrom(1, 1_000, 2 ** 24),
     async (steps, segmentBytes) => {
@@ -61,7 +61,7 @@ test('the cuts are exactly the wanted and settled transactions, however the file
   await fc.assert(property, { seed: SEED, numRuns: 60 });
 });
 
-test('a changed byte never yields a transaction with other bytes', () => {
+test('a changed byte never yields a transaction with other bytes', async () => {
   const head = binlogHead(FORMAT, EMPTY_GTIDS);
   const intact = Buffer.concat([head, aTransaction(1), aTransaction(2), aTransaction(3)]);
   const place = fc.integer({ min: head.length, max: intact.length - 1 });
@@ -73,10 +73,10 @@ test('a changed byte never yields a transaction with other bytes', () => {
       assert.equal(error.code, 'BINLOG_CORRUPT');
     }
   });
-  fc.assert(property, { seed: SEED, numRuns: 1_000 });
+  await fc.assert(property, { seed: SEED, numRuns: 1_000 });
 });
 
-test('Previous_gtids is read back as the set that was written, with and without tags', () => {
+test('Previous_gtids is read back as the set that was written, with and without tags', async () => {
   const interval = fc.record({
     uuid: fc.constantFrom(UUID, OTHER_UUID),
     tag: fc.constantFrom('', '', 'e1', '_'.repeat(32)),
@@ -91,7 +91,7 @@ test('Previous_gtids is read back as the set that was written, with and without 
     assert.deepEqual(scanner.previous, set.build());
     assert.deepEqual(scanner.format, new LogBuilder().format({ closed: true }).bytes.subarray(4));
   });
-  fc.assert(property, { seed: SEED, numRuns: 200 });
+  await fc.assert(property, { seed: SEED, numRuns: 200 });
 });
 
 test('the commit time is the original one when a replica has added its own', () => {

@@ -10,7 +10,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ArchiveIndex } from '../../src/archiver/archive-index.ts';
 import {
   deleteSegmentsWithin,
@@ -232,7 +232,7 @@ async function compare(world, position) {
 
 test('the index gives the answers of a full scan', async () => {
   const steps = fc.array(step, { minLength: 10, maxLength: 60, size: 'max' });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.noBias(fc.tuple(steps, limits, fc.nat(500))),
     async ([history, sizes, position]) => {
       const world = new World(sizes);

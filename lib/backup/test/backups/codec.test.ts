@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeObject, encodeObject, measure } from '../../src/backups/codec.ts';
 import { readIdentities } from '../../src/backups/encryption.ts';
 import { aFolder, collect, inChunks } from './chunks.ts';
@@ -20,7 +20,7 @@ const decode = (stored, options = {}, size = 64 * 1024) =>
 
 test('content survives encoding, however the stored bytes are chunked', async () => {
   const inputs = [fc.uint8Array({ maxLength: 300 }), fc.integer({ min: 1, max: 99 }), fc.boolean()];
-  const property = fc.asyncProperty(...inputs, async (bytes, size, encrypts) => {
+  const property = fc.property(...inputs, async (bytes, size, encrypts) => {
     const stored = await collect(encodeObject([bytes], encrypts ? { recipients } : {}));
     assert.deepEqual(await decode(stored, {}, size), Buffer.from(bytes));
   });

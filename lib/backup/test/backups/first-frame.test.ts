@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { constants, zstdCompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FirstFrame } from '../../src/backups/first-frame.ts';
 
-it('finds the end of any frame, however it is chunked', () => {
+it('finds the end of any frame, however it is chunked', async () => {
   const [flag, size] = [fc.nat(1), fc.integer({ min: 1, max: 40 })];
   const inputs = [fc.uint8Array({ minLength: 1 }), fc.nat(400_000), flag, flag, size];
   const property = fc.property(...inputs, (pattern, length, checksum, hasSize, chunkBytes) => {
@@ -21,5 +21,5 @@ it('finds the end of any frame, however it is chunked', () => {
       taken += frame.take(two.subarray(at, at + chunkBytes));
     assert.equal(taken, one.length);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { backupFolder, dataObjectsOf, parseFileList } from '@radondb/api/backup';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { listBackups, readBackup } from '../../src/backups/catalog.ts';
 import { listData } from '../../src/backups/data-archive.ts';
 import { createEntries, layOut, packRange, unpackRange } from '../../src/backups/tar-ranges.ts';
@@ -32,7 +32,7 @@ test('wherever the stream is cut, its ranges unpack in any order, and tar reads 
     maxLength: 4,
   });
   const cuts = fc.oneof(fc.constantFrom(512, 1_536), fc.integer({ min: 700, max: 5_000 }));
-  const property = fc.asyncProperty(sizes, cuts, fc.nat(100), async (files, partBytes, length) => {
+  const property = fc.property(sizes, cuts, fc.nat(100), async (files, partBytes, length) => {
     const [source, target, byTar] = [await aFolder(t), await aFolder(t), await aFolder(t)];
     await mkdir(join(source, 'shop'));
     for (const [index, bytes] of files.entries())
@@ -76,7 +76,7 @@ test('a sparse file keeps its holes, and loses what a killed attempt wrote into 
   assert.ok((await stat(join(target, 't.ibd'))).blocks * 512 < 100_000);
 });
 
-test('a file list with a path outside the folder, or any other content, is refused as such', () => {
+test('a file list with a path outside the folder, or any other content, is refused as such', async () => {
   const listOf = (entry) =>
     JSON.stringify({
       ...{ bytes: 9_000, modifiedAt: 0 },
@@ -93,7 +93,7 @@ test('a file list with a path outside the folder, or any other content, is refus
       assert.equal(error.name, 'BackupFormatError');
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('an encrypted upload continues, repeats at most a tenth, and reveals no table name', async (t) => {

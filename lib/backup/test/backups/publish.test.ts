@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
 import { backupFolder, parseBackupManifest } from '@radondb/api/backup';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { chooseDonor, settlement } from '../../../../agent/src/core/backup-source.ts';
 import { listBackups, readBackup } from '../../src/backups/catalog.ts';
 import { withHold } from '../../src/backups/hold.ts';
@@ -82,7 +82,7 @@ test('a manifest with any field replaced is either valid or refused as such', as
       }
     },
   );
-  fc.assert(changes, { seed: 1 });
+  await fc.assert(changes, { seed: 1 });
 });
 
 test('B8: a backup cannot be deleted while a restore reads it', async (t) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { currentAt } from '../../src/store/s3-versions.ts';
 
 const change = fc.record({
@@ -33,8 +33,7 @@ test('any paging gives the versions of a time, and equal times never hide an obj
       listed.filter((it) => current.get(it.Key) === it && !it.deletes),
     );
   };
-  await fc.assert(
-    fc.asyncProperty(fc.array(change), fc.integer({ min: 1, max: 6 }), fc.nat(6), check),
-    { numRuns: 300 },
-  );
+  await fc.assert(fc.property(fc.array(change), fc.integer({ min: 1, max: 6 }), fc.nat(6), check), {
+    numRuns: 300,
+  });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kindOfChange } from '../../src/restore/find-table.ts';
 
 const kindOf = (text, schema = 'shop') =>
@@ -41,7 +41,7 @@ test('statements that only mention its name are not', () => {
   assert.equal(kindOf('DROP TABLE orders', 'other'), null);
 });
 
-test('any quoted name is found, and any text is accepted', () => {
+test('any quoted name is found, and any text is accepted', async () => {
   const name = fc.string({ unit: 'grapheme', minLength: 1 });
   const quoted = (text) => `\`${text.replaceAll('`', '``')}\``;
   const property = fc.property(name, name, (schema, table) => {
@@ -50,5 +50,5 @@ test('any quoted name is found, and any text is accepted', () => {
     assert.equal(kindOfChange(`ALTER TABLE ${quoted(`${table}x`)}`, schema, wanted), null);
     assert.ok([null, 'DROP'].includes(kindOfChange(`DROP TABLE ${table}`, schema, wanted)));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

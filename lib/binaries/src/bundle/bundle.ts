@@ -47,7 +47,7 @@ export async function bundleProgram(root: string, program: Program): Promise<Bun
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node24',
+    target: 'node26',
     conditions: ['@radondb/source'],
     plugins: [
       ...(root.includes('/node_modules/') ? [WORKSPACES] : []),

@@ -4,8 +4,7 @@ import type { KubePart } from './parts.ts';
 
 /** A program's version, or a human-readable reason why it cannot be used. */
 export type Inspection =
-  | { readonly ok: true; readonly version: string }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly version: string } | { readonly ok: false; readonly reason: string };
 
 // A cold cache on a slow disk needs seconds; a hung wrapper script must not hang the search.
 const TIMEOUT_MS = 20_000;

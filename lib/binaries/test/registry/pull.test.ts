@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { pipeline } from 'node:stream';
 import { test } from 'node:test';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pullImage } from '../../src/registry/pull.ts';
 import { parseImageReference } from '../../src/registry/reference.ts';
 import { aFolder } from '../builders.ts';
@@ -31,7 +31,7 @@ async function pull(t, name: string, part = {}): Promise<string[]> {
   return await readdir(root);
 }
 
-test('a reference is split into its parts, and a digest overrides a tag', () => {
+test('a reference is split into its parts, and a digest overrides a tag', async () => {
   assert.deepEqual(parseImageReference('docker.io/library/mysql'), {
     origin: 'https://registry-1.docker.io',
     repository: 'library/mysql',
@@ -48,7 +48,7 @@ test('a reference is split into its parts, and a digest overrides a tag', () => 
     assert.equal(parseImageReference(text), null, text);
   const word = fc.stringMatching(/^[a-z][a-z0-9._-]{0,8}$/);
   const digests = fc.option(fc.stringMatching(/^sha256:[0-9a-f]{64}$/));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 1 }), fc.option(word), digests, (path, tag, digest) => {
       const repository = path.join('/');
       const text = `a.test:5000/${repository}${tag ? `:${tag}` : ''}${digest ? `@${digest}` : ''}`;

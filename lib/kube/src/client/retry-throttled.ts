@@ -16,7 +16,7 @@ export function retryThrottled(transport: Transport): Transport {
     close: () => transport.close(),
     async send(request) {
       const deadline = performance.now() + request.timeoutMs;
-      for (let { timeoutMs } = request; ; ) {
+      for (let { timeoutMs } = request; ;) {
         const answer = await transport.send({ ...request, timeoutMs });
         if (answer.status !== 429 || answer.retryAfterSeconds === undefined) return answer;
         const delayMs = Math.max(1, answer.retryAfterSeconds) * 1000;

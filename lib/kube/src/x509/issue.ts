@@ -66,6 +66,8 @@ export async function issueLeaf(
 
 /** Loaded lazily, because it costs 100 ms and memory, and is needed only every few weeks. */
 async function library() {
+  // @peculiar/x509 refuses to load without this polyfill.
+  await import('reflect-metadata');
   return await import('@peculiar/x509');
 }
 

@@ -1,7 +1,6 @@
 /** A bearer token or a client certificate. */
 export type Identity =
-  | { readonly token: string }
-  | { readonly certificate: string; readonly key: string };
+  { readonly token: string } | { readonly certificate: string; readonly key: string };
 
 /** Renders a kubeconfig with one cluster, user and context. It is JSON, which is valid YAML. */
 export function renderKubeconfig(

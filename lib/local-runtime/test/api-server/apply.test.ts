@@ -163,8 +163,8 @@ const anySpec = fc
   .map((spec) => JSON.parse(JSON.stringify(spec)) as typeof spec);
 
 describe('server-side apply of random configurations', () => {
-  it('contains the configuration of the last forced apply', () => {
-    fc.assert(
+  it('contains the configuration of the last forced apply', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom('alice', 'bob'), anySpec), { minLength: 1 }),
         (steps) => {
@@ -182,8 +182,8 @@ describe('server-side apply of random configurations', () => {
     );
   });
 
-  it('removes all fields when no manager applies them any more', () => {
-    fc.assert(
+  it('removes all fields when no manager applies them any more', async () => {
+    await fc.assert(
       fc.property(anySpec, anySpec, (one, two) => {
         let live = apply(null, 'alice', one, true);
         live = apply(live, 'bob', two, true);
@@ -195,8 +195,8 @@ describe('server-side apply of random configurations', () => {
     );
   });
 
-  it('finds no difference between an object and itself', () => {
-    fc.assert(
+  it('finds no difference between an object and itself', async () => {
+    await fc.assert(
       fc.property(anySpec, (spec) => {
         const { added, modified, removed } = compare({ spec }, structuredClone({ spec }), SCHEMA);
         assert.ok([added, modified, removed].every(isEmpty));

@@ -113,7 +113,7 @@ async function readGrant(
   gtid: string,
 ): Promise<LoggedGrant | null> {
   let { file, position } = await stoppedAt(session, forChannel);
-  for (let isNext = false; ; ) {
+  for (let isNext = false; ;) {
     const events = await session.rows(
       `SHOW RELAYLOG EVENTS IN ${quote(file)} FROM ${position} LIMIT ${EVENTS_PER_PAGE} ${forChannel}`,
     );

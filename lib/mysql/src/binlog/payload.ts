@@ -43,7 +43,7 @@ export async function xaInPayload(
 
 /** A read stream would stay attached to the handle, one for each transaction of the file. */
 async function* readRange(handle: FileHandle, start: number, end: number): AsyncGenerator<Buffer> {
-  for (let position = start; position < end; ) {
+  for (let position = start; position < end;) {
     const buffer = Buffer.alloc(Math.min(READ_BYTES, end - position));
     const { bytesRead } = await handle.read(buffer, { position });
     if (bytesRead === 0) return;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type ObservedWithPassword,
   oldPasswordUntil,
@@ -288,8 +288,8 @@ describe('the plan for an account', () => {
 });
 
 describe('statements', () => {
-  it('masked statements contain no password or fingerprint', () => {
-    fc.assert(
+  it('masked statements contain no password or fingerprint', async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 8 }), (password) => {
         const texts = [
           ...plan(aDesired({ password, fingerprint: password })),
@@ -305,13 +305,13 @@ describe('statements', () => {
     );
   });
 
-  it('names and values stay within their quotes, whatever they hold', () => {
+  it('names and values stay within their quotes, whatever they hold', async () => {
     const withoutLiterals = (sql: string): string =>
       sql.replaceAll(/'(?:[^'\\]|\\.|'')*'|`(?:[^`]|``)*`/gsu, (it) =>
         it.startsWith('`') ? '#' : '?',
       );
     const usual = withoutLiterals(shownPlan('a', 'b', 'c'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), fc.string(), fc.string(), (user, schema, password) => {
         assert.equal(withoutLiterals(shownPlan(user, schema, password)), usual);
       }),

@@ -3,7 +3,7 @@ import { appendFile, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BinlogCorruptError, BinlogTail, scanBinlog } from '../../src/binlog/index.ts';
 import { LogBuilder, OTHER_UUID, UUID } from './log-builder.ts';
 
@@ -98,7 +98,7 @@ describe('the tail of an active binlog', () => {
     await index('log.1');
     const cuts = fc.uniqueArray(fc.integer({ min: 0, max: log.size }), { maxLength: 12 });
     await fc.assert(
-      fc.asyncProperty(cuts, async (ends) => {
+      fc.property(cuts, async (ends) => {
         const own = new BinlogTail(folder, 'log.index');
         for (const end of [...ends.toSorted((a, b) => a - b), log.size]) {
           await writeFile(at('log.1'), log.bytes.subarray(0, end));

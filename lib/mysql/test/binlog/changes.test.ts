@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { zstdCompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readChanges } from '../../src/binlog/changes.ts';
 import { EVENT_TYPE } from '../../src/binlog/event-types.ts';
 import { LogBuilder } from './log-builder.ts';
@@ -72,14 +72,10 @@ async function changesOf(bytes, chunkBytes = 64) {
 test('rows are counted however they are compressed and cut into chunks', async () => {
   const lengths = fc.array(fc.option(fc.nat(20_000)), { minLength: 1 });
   const sizes = fc.integer({ min: 50, max: 5_000 });
-  const property = fc.asyncProperty(
-    lengths,
-    fc.boolean(),
-    sizes,
-    async (rows, isCompressed, size) =>
-      assert.deepEqual(await changesOf(logOf(rows, { isCompressed }), size), [
-        { schema: 'shop', table: 't', kind: 'DELETE', rows: rows.length },
-      ]),
+  const property = fc.property(lengths, fc.boolean(), sizes, async (rows, isCompressed, size) =>
+    assert.deepEqual(await changesOf(logOf(rows, { isCompressed }), size), [
+      { schema: 'shop', table: 't', kind: 'DELETE', rows: rows.length },
+    ]),
   );
   await fc.assert(property, { seed: 1, numRuns: 40 });
 });
@@ -90,7 +86,7 @@ test('a change of a table with an unknown column type has no number of rows', as
 
 test('damage never causes another error than a RangeError', async () => {
   const damage = [fc.boolean(), fc.nat(), fc.nat(255)];
-  const property = fc.asyncProperty(...damage, async (isCompressed, at, byte) => {
+  const property = fc.property(...damage, async (isCompressed, at, byte) => {
     const bytes = logOf([3, null, 5], { isCompressed });
     await assert.rejects(changesOf(bytes.subarray(0, -1)), RangeError);
     bytes[at % bytes.length] = byte;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { collectGtids } from '@radondb/api/gtid';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeGtidSet } from '../../src/binlog/dump.ts';
 import { EVENT_TYPE } from '../../src/binlog/event-types.ts';
 import { decodePreviousGtids } from '../../src/binlog/gtid-events.ts';
@@ -13,7 +13,7 @@ const TEXT = { bytes: 0, lengthBytes: 2, isJson: false };
 /** The table's ID, flags, no extra data, and two columns. */
 const HEAD = Buffer.from('010000000000' + '0000' + '0200' + '02', 'hex');
 
-test('a GTID set is sent as the server stores it, with and without tags', () => {
+test('a GTID set is sent as the server stores it, with and without tags', async () => {
   const gtid = fc.record({
     uuid: fc.constantFrom(...[1, 2].map((n) => `00000000-0000-4000-8000-00000000000${n}`)),
     number: fc.oneof(fc.integer({ min: 1, max: 9 }), fc.constant(2 ** 40)),
@@ -23,7 +23,7 @@ test('a GTID set is sent as the server stores it, with and without tags', () => 
     const set = collectGtids(gtids);
     assert.equal(String(decodePreviousGtids(encodeGtidSet(set))), String(set));
   });
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
 test('an image tells a column that is left out from NULL', () => {
@@ -35,7 +35,7 @@ test('an image tells a column that is left out from NULL', () => {
   );
 });
 
-test('any bytes give rows or a RangeError', () => {
+test('any bytes give rows or a RangeError', async () => {
   const { WRITE_ROWS, UPDATE_ROWS, DELETE_ROWS, PARTIAL_UPDATE_ROWS } = EVENT_TYPE;
   const type = fc.constantFrom(WRITE_ROWS, UPDATE_ROWS, DELETE_ROWS, PARTIAL_UPDATE_ROWS);
   const property = fc.property(type, fc.uint8Array({ max: 3 }), (type, rest) => {
@@ -45,5 +45,5 @@ test('any bytes give rows or a RangeError', () => {
       return error instanceof RangeError;
     }
   });
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findLongTransactions } from '../../src/binlog/long-transactions.ts';
 import { LogBuilder, UUID } from './log-builder.ts';
 
@@ -42,7 +42,7 @@ test('a large transaction is skipped by its length, and its size bounds its cost
   assert.deepEqual(costOf(1_000, 3_600), []);
 });
 
-test('damaged bytes end the search without an error', () => {
+test('damaged bytes end the search without an error', async () => {
   const sound = Buffer.concat([1, 2].map((n) => aTransaction(n, { execS: 9, tookS: 9 })));
   const change = fc.tuple(fc.nat(sound.length - 1), fc.nat(255));
   const property = fc.property(fc.array(change), fc.nat(sound.length), (changes, end) => {
@@ -52,5 +52,5 @@ test('damaged bytes end the search without an error', () => {
     assert.ok(next === null || next >= 0);
     assert.ok(found.every(({ costMs }) => Number.isFinite(costMs)));
   });
-  fc.assert(property, { seed: 37, numRuns: 2_000 });
+  await fc.assert(property, { seed: 37, numRuns: 2_000 });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { zstdCompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   binlogStatement,
   changedColumns,
@@ -36,7 +36,7 @@ function pack(row: Row): Buffer {
   return Buffer.concat([nulls, ...row.flatMap((it) => (it ? [Buffer.from([it.length]), it] : []))]);
 }
 
-test('an inverted and widened update decodes to the swapped rows', () => {
+test('an inverted and widened update decodes to the swapped rows', async () => {
   const property = fc.property(updates, ([before, after]) => {
     const width = before.length;
     const layout = withIntColumn({
@@ -74,7 +74,7 @@ test('an inverted and widened update decodes to the swapped rows', () => {
       RangeError,
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('a picked transaction is read from any chunks, and its checksums are verified', async () => {
@@ -88,7 +88,7 @@ test('a picked transaction is read from any chunks, and its checksums are verifi
     body.writeUInt8(73 + content.length, 49);
     return Buffer.concat([event(EVENT_TYPE.GTID, body), content]);
   };
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.integer({ min: 1, max: 300 }),
     fc.boolean(),
     async (step, isCompressed) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalQuery, canonicalTable } from '../../src/rows/canonical-sql.ts';
 import { quoteName, toBytes } from '../../src/sql/names.ts';
 
@@ -37,9 +37,9 @@ test('a changed type, default, key or expression differs also across series', ()
   assert.notEqual(canonicalQuery('select sum(`a`)', true), canonicalQuery('select avg(`a`)', true));
 });
 
-test('a column of any name is found under that name', () => {
+test('a column of any name is found under that name', async () => {
   const names = fc.string({ unit: fc.constantFrom(...'`\'",()\\\n é#/*'), minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(names, (name) => {
       const parts = table(toBytes(`${quoteName(name)} int,\nPRIMARY KEY (${quoteName(name)})`));
       assert.deepEqual([...parts.keys()], [`column ${name}`, 'index PRIMARY', 'partitions']);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ACCEPTED_SQL,
   applyEdits,
@@ -21,7 +21,7 @@ test('names are exact, and system schemas are never selected', () => {
   assert.deepEqual(selected({ include: ['shop'], renameRadondbTo: 'data' }), ['shop', 'radondb']);
 });
 
-test('only qualifiers are renamed, not strings, comments or accounts', () => {
+test('only qualifiers are renamed, not strings, comments or accounts', async () => {
   const pieces = fc.constantFrom(
     ['radondb.t', '`data`.t'],
     ['`radondb` . `t`.c', '`data` . `t`.c'],
@@ -41,7 +41,7 @@ test('only qualifiers are renamed, not strings, comments or accounts', () => {
   const holds = fc.property(fc.array(pieces), (list) =>
     assert.equal(renamed(text(list, 0)), text(list, 1)),
   );
-  fc.assert(holds, { seed: 38 });
+  await fc.assert(holds, { seed: 38 });
 });
 
 test('an alias with the name of the schema prevents renaming, but a column of a table does not', () => {

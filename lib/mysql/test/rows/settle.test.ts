@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ROUNDS_FOR_ROWS, settle } from '../../src/rows/settle.ts';
 
 /**
@@ -37,10 +37,10 @@ function replication(random: () => number, { hasWrongRow, values }) {
 }
 
 test('rows that keep changing are never reported, and a wrong row always is', async () => {
-  const numbers = fc.infiniteStream(fc.noBias(fc.nat()));
+  const numbers = fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity });
   const world = fc.record({ hasWrongRow: fc.boolean(), values: fc.constantFrom(2, 3, 1000) });
   await fc.assert(
-    fc.asyncProperty(numbers, world, async (stream, options) => {
+    fc.property(numbers, world, async (stream, options) => {
       const sides = replication(() => stream.next().value, options);
       const { different } = await settle(sides, ROUNDS_FOR_ROWS);
       assert.deepEqual(different, options.hasWrongRow ? ['cold'] : []);

@@ -99,7 +99,7 @@ function definitionOf(payload: Buffer): Column {
 
 function columnsOf(row: Buffer): Buffer[] {
   const columns: Buffer[] = [];
-  for (const cursor = new Cursor(row); cursor.left > 0; ) {
+  for (const cursor = new Cursor(row); cursor.left > 0;) {
     const isNull = row[row.length - cursor.left] === NULL;
     columns.push(isNull ? cursor.bytes(1).subarray(1) : cursor.bytes(cursor.length()));
   }

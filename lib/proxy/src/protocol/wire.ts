@@ -57,7 +57,7 @@ export async function readSome(socket: Duplex, most = Number.POSITIVE_INFINITY):
 
 export async function readBytes(socket: Duplex, length: number): Promise<Buffer> {
   const bytes = Buffer.allocUnsafe(length);
-  for (let at = 0; at < length; ) at += (await readSome(socket, length - at)).copy(bytes, at);
+  for (let at = 0; at < length;) at += (await readSome(socket, length - at)).copy(bytes, at);
   return bytes;
 }
 

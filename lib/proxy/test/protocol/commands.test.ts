@@ -1,7 +1,7 @@
 /** How commands and their answers change what is known of a session. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Conversation } from '../../src/protocol/conversation.ts';
 import { CLIENT_MULTI_STATEMENTS, CLIENT_QUERY_ATTRIBUTES, COM } from '../../src/protocol/flags.ts';
 import { UnmovableError } from '../../src/protocol/obstacle.ts';
@@ -115,7 +115,7 @@ test('sessions share the text of a statement until the last one closes it', () =
   assert.equal(texts.free, 4);
 });
 
-test('an ID names the same statement after any moves, and a closed one names none', () => {
+test('an ID names the same statement after any moves, and a closed one names none', async () => {
   const step = fc.tuple(fc.constantFrom('prepare', 'close', 'move'), fc.nat(15));
   const check = (steps) => {
     const session = aSession();
@@ -153,10 +153,10 @@ test('an ID names the same statement after any moves, and a closed one names non
         );
     }
   };
-  fc.assert(fc.property(fc.array(step, { maxLength: 30, size: 'max' }), check), RUNS);
+  await fc.assert(fc.property(fc.array(step, { maxLength: 30, size: 'max' }), check), RUNS);
 });
 
-test('arbitrary packets throw nothing unexpected, and pass unchanged before a move', () => {
+test('arbitrary packets throw nothing unexpected, and pass unchanged before a move', async () => {
   const bytes = fc.array(fc.oneof(fc.constantFrom(0, 0, 1, 0xfb, 0xfe, 0xff), fc.nat(255)), {
     maxLength: 24,
   });
@@ -172,7 +172,7 @@ test('arbitrary packets throw nothing unexpected, and pass unchanged before a mo
       );
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(packet), fc.constantFrom(0, CLIENT_QUERY_ATTRIBUTES), check),
     RUNS,
   );

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ClientQueue } from '../../src/protocol/client-queue.ts';
 import { Conversation } from '../../src/protocol/conversation.ts';
 
@@ -19,8 +19,7 @@ type Recorded = readonly ['client' | 'server', string] | readonly ['expect', Exp
 
 /** Bytes of one side until the other speaks, or what holds then. */
 type Turn =
-  | { readonly who: 'client' | 'server'; readonly bytes: Buffer }
-  | { readonly expected: Expected };
+  { readonly who: 'client' | 'server'; readonly bytes: Buffer } | { readonly expected: Expected };
 
 const FOLDER = new URL('./recordings/', import.meta.url);
 const SEED = Number(process.env['FC_SEED'] ?? process.env['RADONDB_TEST_SEED'] ?? 1);
@@ -64,7 +63,7 @@ function replay(turns: readonly Turn[], sizes: readonly number[]): Conversation 
       continue;
     }
     const { who, bytes } = turn;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const end = Math.min(bytes.length, at + (sizes[piece++ % sizes.length] ?? 1));
       const chunk = bytes.subarray(at, end);
       if (who === 'client') fromClient(chunk);
@@ -96,10 +95,10 @@ suite('a recorded conversation', () => {
       replay(turns, [1]);
     });
 
-    test(`${name}, cut anywhere (seed ${SEED})`, () => {
+    test(`${name}, cut anywhere (seed ${SEED})`, async () => {
       const { turns } = load(name);
       const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 50 });
-      fc.assert(
+      await fc.assert(
         fc.property(sizes, (all) => void replay(turns, all)),
         { seed: SEED, numRuns: 100 },
       );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PacketReader, packetOf } from '../../src/protocol/packet-reader.ts';
 
 interface Seen {
@@ -24,10 +24,10 @@ function readAll(bytes: Buffer, sizes: readonly number[]): readonly Seen[] {
   return seen;
 }
 
-test('finds the same packets however the stream is cut, empty ones too', () => {
+test('finds the same packets however the stream is cut, empty ones too', async () => {
   const lengths = fc.array(fc.integer({ min: 0, max: 9_000 }), { minLength: 1, maxLength: 8 });
   const sizes = fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 1, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, sizes, (all, cuts) => {
       const packets = all.map((length, i) => packetOf(Buffer.alloc(length, 97 + i), i));
       const expected = all.map((length, i) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ClientQueue, HEAD_BYTES } from '../../src/protocol/client-queue.ts';
 import { CLIENT_CONNECT_WITH_DB, FULL_PACKET } from '../../src/protocol/flags.ts';
 import { readGreeting, readLogin, readSwitch, writeLogin } from '../../src/protocol/login.ts';
@@ -32,14 +32,14 @@ function passThrough(lengths, sizes) {
   return heads;
 }
 
-test('the queue finds every packet of a client, however the bytes arrive', () => {
+test('the queue finds every packet of a client, however the bytes arrive', async () => {
   const length = fc.oneof(fc.nat(20), fc.integer({ min: HEAD_BYTES - 6, max: HEAD_BYTES + 9 }));
   const check = (lengths, sizes) =>
     assert.deepEqual(
       passThrough(lengths, [...sizes, 5_000]),
       lengths.map((it) => Math.min(HEAD_BYTES, it + 4)),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(length, { maxLength: 5 }),
       fc.array(fc.integer({ min: 1, max: 9 })),
@@ -53,7 +53,7 @@ test('the continuation of a 16 MiB packet is not parsed as a command', () => {
   assert.deepEqual(passThrough([FULL_PACKET, 0, 1], [65_536]), [HEAD_BYTES, 5]);
 });
 
-test('a login is read as it was written', () => {
+test('a login is read as it was written', async () => {
   const name = bytes({ min: 1, minLength: 1 });
   const fields = fc.record({ user: name, answer: bytes(), database: name, rest: bytes() });
   const capabilities = BASIC_CAPABILITIES | CLIENT_CONNECT_WITH_DB;
@@ -61,10 +61,10 @@ test('a login is read as it was written', () => {
     const login = { ...basicLogin(''), ...it, capabilities, plugin: 'p' };
     assert.deepEqual(readLogin(writeLogin(login)), login);
   };
-  fc.assert(fc.property(fields, check), RUNS);
+  await fc.assert(fc.property(fields, check), RUNS);
 });
 
-test('a malformed packet of a login is a RangeError', () => {
+test('a malformed packet of a login is a RangeError', async () => {
   const check = (first, rest) => {
     for (const read of [readGreeting, readLogin, readSwitch])
       try {
@@ -73,13 +73,13 @@ test('a malformed packet of a login is a RangeError', () => {
         assert.ok(error instanceof RangeError, String(error));
       }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(10, 0xfe), bytes({ maxLength: 99, size: 'max' }), check),
     RUNS,
   );
 });
 
-test('the value of a variable keeps every digit, and its text never becomes SQL', () => {
+test('the value of a variable keeps every digit, and its text never becomes SQL', async () => {
   const check = (text, number) => {
     const settings = readSettings(['a', 'b', 'c'], `[${JSON.stringify(text)}, ${number}, null]`);
     assert.deepEqual(
@@ -88,5 +88,5 @@ test('the value of a variable keeps every digit, and its text never becomes SQL'
     );
   };
   const text = fc.string({ unit: fc.constantFrom('"', '\\', "'", ',', ']', '1', 'é', '\n') });
-  fc.assert(fc.property(text, fc.bigInt(0n, 2n ** 64n), check), RUNS);
+  await fc.assert(fc.property(text, fc.bigInt(0n, 2n ** 64n), check), RUNS);
 });

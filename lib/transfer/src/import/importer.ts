@@ -161,7 +161,7 @@ export class Importer {
   async #handle(planner: Planner, piece: Piece, isUtf16: boolean): Promise<void> {
     if (piece.text.startsWith(CHECKSUMS)) return await this.#compareStored(piece);
     if (piece.kind === 'comment') return planner.origin.readComment(piece.text, piece.line);
-    for (let next: Piece | null = piece; next !== null; ) {
+    for (let next: Piece | null = piece; next !== null;) {
       this.#signal.throwIfAborted();
       rejectClientCommand(next.text, next.line);
       const { statement, rest } = firstStatement(next, planner.settings.dialect);

@@ -238,7 +238,7 @@ export class Attempt {
     await this.#save(linesOf('warning', added), { question });
     if (question === undefined) return;
     this.progress = () => 'Waiting for a confirmation';
-    for (const endMs = performance.now() + DAY_MS; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + DAY_MS; performance.now() < endMs;) {
       const { value } = (await this.#turn.record.read('answer')).answer ?? {};
       if (value?.question !== question) await this.#wait();
       else if (value.isYes) return await this.#save([], { question: undefined });

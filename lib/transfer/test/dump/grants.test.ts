@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { quoteName } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Grants } from '../../src/session/grants.ts';
 
 const USUAL = [
@@ -9,7 +9,7 @@ const USUAL = [
   'REVOKE SELECT ON `mysql`.* FROM `app`@`%`',
 ];
 
-test('a partial revoke hides only its schema, and a column grant shows nothing, whatever the names', () => {
+test('a partial revoke hides only its schema, and a column grant shows nothing, whatever the names', async () => {
   const unit = fc.constantFrom('`', ' ON *.* TO ', ', SELECT, ', '*', '.', 'é', '\n', ')');
   const property = fc.property(fc.string({ unit, minLength: 1 }), (name) => {
     const quoted = quoteName(name);
@@ -23,7 +23,7 @@ test('a partial revoke hides only its schema, and a column grant shows nothing, 
     assert.deepEqual(grants.hiding([name, 't']), [`SELECT ON ${quoted}.\`t\``]);
     assert.deepEqual(grants.hiding(['other']), []);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
   assert.deepEqual(new Grants(USUAL).hiding([]), []);
 });
 

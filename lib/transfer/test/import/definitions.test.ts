@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ACCEPTED_SQL, InputError, readStatement, tableElements } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Planner } from '../../src/import/planner.ts';
 import { Problems } from '../../src/import/problems.ts';
 import { onTrialTable, TRIAL_TABLE } from '../../src/import/trial-table.ts';
@@ -67,14 +67,14 @@ test('a collation of MariaDB never becomes a less sensitive one', () => {
     );
 });
 
-test('constraint names end up unique in the schema and at most 64 characters long', () => {
+test('constraint names end up unique in the schema and at most 64 characters long', async () => {
   const name = fc.constantFrom('1', 'a', 'A', 'a_1', 'b_1', 'b_1_2', 'x'.repeat(64));
   const names = fc.uniqueArray(name, { selector: (it) => it.toLowerCase(), minLength: 1 });
   const tables = fc.uniqueArray(fc.tuple(fc.constantFrom('a', 'b', 'c', 'b_1'), names), {
     selector: ([table]) => table,
   });
   const clause = fc.constantFrom('CHECK (a)', 'FOREIGN KEY (a) REFERENCES p (a)');
-  fc.assert(
+  await fc.assert(
     fc.property(tables, clause, (definitions, body) => {
       const { sent } = aPlanner();
       const given = definitions.flatMap(([table, own]) => {
@@ -194,10 +194,10 @@ test('the list of problems is ordered by line and bounded', () => {
   assert.deepEqual([lines.length, lines.at(-1)], [1002, '  502 further problems not shown.']);
 });
 
-test('a trial keeps the other elements of a table, with one comma between them', () => {
+test('a trial keeps the other elements of a table, with one comma between them', async () => {
   const lost = ['FULLTEXT KEY (a)', 'CONSTRAINT f FOREIGN KEY (a, b) REFERENCES p (a, b)'];
   const element = fc.constantFrom("a CHAR(1) DEFAULT ','", 'KEY (a, b)', ...lost);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(element, { minLength: 1 }), (elements) => {
       const partitions = '/*!50100 PARTITION BY KEY (a) */';
       const sql = onTrialTable(read(`CREATE TABLE d.t (${elements}) ${partitions}`));
@@ -209,7 +209,7 @@ test('a trial keeps the other elements of a table, with one comma between them',
   );
 });
 
-test('any tokens are planned or refused, and a trial never names a real table', () => {
+test('any tokens are planned or refused, and a trial never names a real table', async () => {
   const words = `( ) ( ) , , ; . = a t \`b\` 'Y' ADD DROP PRIMARY KEY UNIQUE CONSTRAINT CHECK FOREIGN uuid
     DECLARE RETURNS NOT NULL PARTITION BY ENCRYPTION ENCRYPTED RENAME TO LIKE SELECT TABLE IGNORED`;
   const head = fc.constantFrom(
@@ -219,7 +219,7 @@ test('any tokens are planned or refused, and a trial never names a real table', 
     'DROP',
   );
   const tail = fc.array(fc.constantFrom(...words.split(/\s+/)), { maxLength: 25 });
-  fc.assert(
+  await fc.assert(
     fc.property(head, tail, (start, rest) => {
       const sql = `${start} ${rest.join(' ')}`;
       try {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readStatement } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Planner } from '../../src/import/planner.ts';
 import { assertSurvivedUtf16 } from '../../src/import/screening.ts';
 
@@ -96,7 +96,7 @@ test('utf8mb4 keeps the default collation of MySQL 8 in a dump of MySQL 8 and in
   assert.equal(aPlanner().sent(sql), sql);
 });
 
-test('no rule changes row data or a string literal', () => {
+test('no rule changes row data or a string literal', async () => {
   const bait = fc.constantFrom(
     'DEFINER=`a`@`b` ',
     ' ENGINE=MyISAM ',
@@ -112,7 +112,7 @@ test('no rule changes row data or a string literal', () => {
     '\r\n',
     '\xff\0',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(bait), (parts) => {
       const literal = `'${parts.join('')}'`;
       const { plan } = aPlanner(FROM_5_7);

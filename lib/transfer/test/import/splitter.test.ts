@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Splitter } from '@radondb/mysql/sql';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const DEFAULT = {
   backslashEscapes: true,
@@ -91,9 +91,9 @@ function render(statements) {
   return { file, expected, spans };
 }
 
-test('statements keep their bytes and line numbers wherever the chunks end', () => {
+test('statements keep their bytes and line numbers wherever the chunks end', async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(script, sizes, ({ dialect, statements }, sizes) => {
       const { file, expected } = render(statements);
       assert.deepEqual(split(file, { dialect, sizes }), expected);
@@ -102,8 +102,8 @@ test('statements keep their bytes and line numbers wherever the chunks end', () 
   );
 });
 
-test('an input that ends inside a statement is refused', () => {
-  fc.assert(
+test('an input that ends inside a statement is refused', async () => {
+  await fc.assert(
     fc.property(script, fc.nat(), ({ dialect, statements }, cut) => {
       fc.pre(statements.length > 0);
       const { file, spans } = render(statements);

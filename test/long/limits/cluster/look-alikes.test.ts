@@ -49,7 +49,7 @@ test('a healthy cluster is left alone', { skip }, async (t) => {
   };
   /** Runs the work again and again for as long as `hold` waits. */
   const repeat = async (work) => {
-    for (const end = Date.now() + HOLD_S * 1_000; Date.now() < end; ) await work();
+    for (const end = Date.now() + HOLD_S * 1_000; Date.now() < end;) await work();
   };
 
   async function actions() {

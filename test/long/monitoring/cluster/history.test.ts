@@ -67,7 +67,7 @@ describe('the load history', () => {
     await demo.ok('backup', 'create', 'demo');
     await nextMinute('scan');
     const scanner = await connect();
-    for (const untilMs = Date.now() + 30_000; Date.now() < untilMs; )
+    for (const untilMs = Date.now() + 30_000; Date.now() < untilMs;)
       await scanner.execute('SELECT id FROM orders WHERE email = ?', ['secret7']);
 
     await nextMinute('lock');

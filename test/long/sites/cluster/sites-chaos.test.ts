@@ -84,7 +84,7 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
       process.stderr.write(`${Math.round(process.uptime())} s: ${text}\n`);
     };
     let switches = 0;
-    for (let done = 0; done < FAULTS; ) {
+    for (let done = 0; done < FAULTS;) {
       const [name, fault] = kinds[(done + setting('SEED', 0)) % kinds.length]!;
       done += 1;
       const stallMs = await workload.stallOf(async () => {
