@@ -3,6 +3,8 @@ require 'logger'
 require 'active_record'
 
 $stdout.sync = true
+# Ruby raises SIGTERM as an exception. A failed rollback would replace it, and the loop would go on.
+trap('TERM', 'SYSTEM_DEFAULT')
 id, _settings, port, username, password = ENV.fetch('CLIENTS').split("\t")
 ActiveRecord::Base.establish_connection(
   adapter: 'mysql2', host: ENV.fetch('DB_HOST'), port: port.to_i, database: 'app',
