@@ -70,6 +70,25 @@ test('a switch succeeds although the former active site does not replicate', asy
   assert.match(await switchSites([east, west], { to: 'west', ...WAIT }), /west accepts writes/);
 });
 
+test('a switch that waits prints the reason of the active site', async () => {
+  const [east, west] = [aSite('east'), aSite('west')];
+  const message = 'Switching to site west: a majority of the standby has not caught up.';
+  east.cluster.status.conditions.push({
+    type: 'SiteSwitching',
+    reason: 'WaitingForStandby',
+    message,
+  });
+  west.cluster.status.conditions = [];
+  for (const { access, cluster } of [east, west]) access.client.get = async () => cluster;
+  const said = [];
+  const terminal = { ...WAIT.terminal, err: (text) => said.push(text) };
+  await assert.rejects(
+    switchSites([east, west], { to: 'west', terminal, waitMs: 5_500 }),
+    /not done after/,
+  );
+  assert.deepEqual(said, [`east: ${message}\n`]);
+});
+
 test('a switch that only one site has received is completed in its term', async () => {
   const [east, west] = [aSite('east'), aSite('west', { active: 'west', term: 5 })];
   await switchSites([east, west], { to: 'west', ...WAIT });

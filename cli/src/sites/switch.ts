@@ -15,8 +15,8 @@ import {
 import { warnOfGaps } from './gaps.ts';
 import type { Site } from './peer.ts';
 
-/** The link normally carries the token within milliseconds. */
-const CARRY_TOKEN_AFTER_MS = 5_000;
+/** A switch normally ends sooner, and the link carries its token. */
+const SOURCE_EVERY_MS = 5_000;
 const REPLICATES_WITHIN_MS = 15_000;
 
 interface Request {
@@ -48,10 +48,10 @@ export async function switchSites(both: readonly [Site, Site], request: Request)
   // A site that was left behind by a forced promotion must stop at once, without a handover.
   const force = target.sites.force?.term === term ? { term } : null;
   for (const site of behind) await patchSites(site, { ...NO_REQUESTS, active: to, term, force });
-  const carryToken = tokenCarrier(source, target, term);
+  const watchSource = sourceWatcher(source, target, { term, terminal: wait.terminal });
   await awaitSite(target, {
     ...wait,
-    isDone: async (cluster) => acceptsWrites(cluster, term) || (await carryToken()),
+    isDone: async (cluster) => acceptsWrites(cluster, term) || (await watchSource()),
   });
   await awaitSite(source, {
     ...wait,
@@ -89,13 +89,26 @@ function requireLink({ cluster, sites }: Site): void {
   );
 }
 
-/** Copies the token from one API server to the other if the link has not delivered it. */
-function tokenCarrier(source: Site, target: Site, term: number): () => Promise<false> {
-  let dueAtMs = performance.now() + CARRY_TOKEN_AFTER_MS;
+/**
+ * Prints why the active site has not stopped writing, which only that site knows. Afterwards,
+ * copies the token from one API server to the other if the link has not delivered it.
+ */
+function sourceWatcher(
+  source: Site,
+  target: Site,
+  { term, terminal }: { readonly term: number; readonly terminal: Terminal },
+): () => Promise<false> {
+  let dueAtMs = performance.now() + SOURCE_EVERY_MS;
+  const said = new Set<string>();
   return async () => {
     if (performance.now() < dueAtMs) return false;
-    dueAtMs += CARRY_TOKEN_AFTER_MS;
+    dueAtMs += SOURCE_EVERY_MS;
     const { status } = await getCluster(source.access, source.cluster.metadata.name);
+    const wait = status && conditionOf({ status }, 'SiteSwitching');
+    if (wait?.reason === 'WaitingForStandby' && !said.has(wait.message)) {
+      said.add(wait.message);
+      terminal.err(`${source.sites.self}: ${wait.message}\n`);
+    }
     if (status?.sites?.token === undefined || status.sites.term !== term) return false;
     await patchSites(target, { token: status.sites.token });
     dueAtMs = Number.POSITIVE_INFINITY;
