@@ -51,7 +51,7 @@ export async function runGate(peer: Duplex, parts: GateParts): Promise<void> {
     await sessions.use(use, async (session) => {
       const source = await openSource(peer, parts, signal);
       peer.pipe(source);
-      for await (const batch of source as AsyncIterable<Buffer>) {
+      for await (const batch of batchesOf(source)) {
         const wasBusy = end.kind === 'gate' && (await awaitCommits(session));
         await requireAcknowledged(session, end);
         signal.throwIfAborted();
@@ -78,6 +78,14 @@ async function openSource(peer: Duplex, parts: GateParts, signal: AbortSignal): 
   // The server is in this pod.
   const tls = { rejectUnauthorized: false, highWaterMark: BATCH_BYTES };
   return await startTls(socket, tls);
+}
+
+/** A stream yields one chunk at a time, and a check for each would limit the standby's rate. */
+async function* batchesOf(source: Socket): AsyncGenerator<Buffer> {
+  for await (const first of source as AsyncIterable<Buffer>) {
+    const rest = source.read(Math.min(source.readableLength, BATCH_BYTES)) as Buffer | null;
+    yield rest === null ? first : Buffer.concat([first, rest]);
+  }
 }
 
 /** `@@GLOBAL.gtid_owned` is a GTID set with the owning thread after each number: `uuid:7#43`. */
