@@ -21,7 +21,9 @@ test('what arrives during one check for commits passes together after the next',
   });
   const session = {
     async rows() {
-      if (steps.push('check') === 1) {
+      const isFirst = !steps.includes('check');
+      steps.push('check');
+      if (isFirst) {
         const [mysqld] = await connected;
         for (const event of 'bcdef') {
           mysqld.write(event);
