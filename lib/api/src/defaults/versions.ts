@@ -144,7 +144,11 @@ const SIXTH: VersionedDefaults = {
 
 const SEVENTH: VersionedDefaults = { ...SIXTH, classicHashing: true };
 
-const VERSIONS = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH] as const;
+const EIGHTH: VersionedDefaults = {
+  ...SEVENTH,
+};
+
+const VERSIONS = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH] as const;
 
 /** The version of a cluster that has none recorded. */
 export const FIRST_DEFAULTS_VERSION = 1;
