@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import {
   chownSync,
   cpSync,
@@ -17,6 +17,7 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { bundleCommand } from '../../lib/binaries/src/bundle/command.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -79,6 +80,17 @@ function smallCheckout(t: TestContext, cache = temporaryFolder(t)) {
   return { root, cache, write, run };
 }
 
+/** The real program where every user can read it. The checkout and Node may be in root's home. */
+async function publicCheckout(t: TestContext): Promise<string> {
+  const root = temporaryFolder(t);
+  const { inputs } = await bundleCommand(ROOT);
+  for (const path of ['bin', 'cli/src', 'node_modules/@radondb', ...inputs])
+    cpSync(join(ROOT, path), join(root, path), { recursive: true, verbatimSymlinks: true });
+  cpSync(process.execPath, join(root, 'node_modules/.bin/node'));
+  execFileSync('chmod', ['-R', 'a+rX', root]);
+  return root;
+}
+
 test('a changed source file takes effect, also with the same size and modification time', async (t) => {
   const { root, cache, write, run } = smallCheckout(t);
   const entry = await untilCached(cache, run);
@@ -134,8 +146,9 @@ test('the sources run without a writable cache, on request, and for up', async (
   assert.deepEqual(results, Array(4).fill('from the sources'));
 });
 
-test('a user without a home gets the help', AS_ROOT, async () => {
-  assert.match(await output([join(ROOT, 'bin/radondb'), '--help'], {}, 54_321), /^Usage: radondb/);
+test('a user without a home gets the help', AS_ROOT, async (t) => {
+  const program = join(await publicCheckout(t), 'bin/radondb');
+  assert.match(await output([program, '--help'], {}, 54_321), /^Usage: radondb/);
 });
 
 test('import.meta.url and stack traces name the source files', async (t) => {
