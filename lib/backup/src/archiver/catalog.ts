@@ -15,8 +15,10 @@ import { discardedSegments, isDiscarded, newestWriter } from './discarded.ts';
 import {
   ArchiveDamagedError,
   type ArchiveWriter,
+  DIGESTED_BYTES,
   damageKey,
   decodeSegmentHeader,
+  digestKey,
   parseSegmentKey,
   type SegmentHeader,
   type SegmentRef,
@@ -220,7 +222,9 @@ export async function deleteSegmentsWithin(
       ...spans.filter((span) => containsGtids(gtids, span.gtids)).flatMap((it) => it.keys),
       ...damaged.flatMap((it) => [it.key, damageKey(it)]),
     ];
-    await forEachConcurrently(keys, (key) => store.delete(key, call));
+    const large = batch.filter((it) => it.bytes > DIGESTED_BYTES && keys.includes(it.key));
+    const digests = large.map(({ key }) => digestKey(key));
+    await forEachConcurrently([...keys, ...digests], (key) => store.delete(key, call));
     deleted += keys.length;
     // A covered span that has a higher count is deleted when the set has grown.
     if ((batch.at(-1)?.to ?? 0) > count) break;

@@ -11,6 +11,8 @@ import type { StoredObject } from '../store/store.ts';
 const FORMAT = 1;
 /** Of the GTID counts that a segment's name begins with. */
 const COUNT_DIGITS = 16;
+/** An encrypted segment of this much binlog has a digest in its header, however it compresses. */
+export const DIGESTED_BYTES = 16 * 1024 ** 2;
 
 /** The open primary that vouched for the transactions. Its epoch and UUID are those of `elect`. */
 export interface ArchiveWriter {
@@ -38,6 +40,8 @@ export interface SegmentHeader {
   readonly bytes: number;
   /** Of the rest, if that is encrypted. It lets a copy be checked without the private key. */
   readonly stored?: Digest;
+  /** Replaces `stored` if the digest is under `digestKey`. It is random, which keeps B2. */
+  readonly uploadId?: string;
 }
 
 /** States that `gtids` has every transaction that was acknowledged before `atMs`. */
@@ -92,8 +96,8 @@ export function keyBefore(timeline: string, gtidCount: number): string {
 
 /** B2: the header determines the content, and the key ends with the digest of the header. */
 export function encodeSegmentHeader(timeline: string, header: SegmentHeader): StoredLine {
-  const { writer, source, before, gtids, lastCommitMs, bytes, stored } = header;
-  const line = lineOf({ writer, source, before, gtids, lastCommitMs, bytes, stored });
+  const { writer, source, before, gtids, lastCommitMs, bytes, stored, uploadId } = header;
+  const line = lineOf({ writer, source, before, gtids, lastCommitMs, bytes, stored, uploadId });
   const counts = [unionGtids(before, gtids), before].map((set) =>
     padded(countGtids(set), COUNT_DIGITS),
   );
@@ -130,6 +134,11 @@ export function timelineOfSegment(key: string): string {
 /** An empty object that marks a segment as damaged. It does not apply to a new upload of the key. */
 export function damageKey({ key, modifiedMs }: StoredObject): string {
   return `${key}.damaged-${Math.floor(modifiedMs)}`;
+}
+
+/** The object with the `stored` of a segment that has an `uploadId`. It is written first. */
+export function digestKey(key: string): string {
+  return `${key}.digest`;
 }
 
 /** Null for an object that is not a marker. */

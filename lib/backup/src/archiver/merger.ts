@@ -3,7 +3,8 @@ import { unionGtids } from '@radondb/api/gtid';
 import { isMissing } from '@radondb/runtime/files';
 import { StoreError } from '../store/store.ts';
 import type { Cut } from './cursor.ts';
-import { type ArchiveTarget, DIGESTED_BYTES, uploadSegment } from './upload.ts';
+import { DIGESTED_BYTES } from './format.ts';
+import { type ArchiveTarget, uploadSegment } from './upload.ts';
 
 /** Larger parts are not worth a second upload. */
 const SMALL_PART_BYTES = 1024 ** 2;

@@ -1,14 +1,19 @@
 /** Stores a cut of a local binlog file as a segment. */
+import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { binlogHead } from '@radondb/mysql/binlog';
-import { type Digest, encodeObject, measure } from '../backups/codec.ts';
+import { encodeObject, measure } from '../backups/codec.ts';
 import type { Chunks, Store } from '../store/store.ts';
 import type { Cut } from './cursor.ts';
-import { type ArchiveWriter, encodeSegmentHeader, type SegmentHeader } from './format.ts';
+import {
+  type ArchiveWriter,
+  DIGESTED_BYTES,
+  digestKey,
+  encodeSegmentHeader,
+  type SegmentHeader,
+} from './format.ts';
 
 const CHUNK_BYTES = 256 * 1024;
-/** An encrypted segment of this much binlog has a digest in its header, however it compresses. */
-export const DIGESTED_BYTES = 16 * 1024 ** 2;
 
 /** Where a member archives to, and what it reads. */
 export interface ArchiveTarget {
@@ -45,16 +50,18 @@ export async function uploadSegment(target: ArchiveTarget, cut: Cut): Promise<Up
   const head = binlogHead(cut.format, before);
   const bytes = head.length + cut.end - cut.offset;
   const encoded = encodeObject(binlogOf(head, cut), { recipients });
-  const { chunks, stored } = recipients.length > 0 ? await digested(encoded) : { chunks: encoded };
-  const header = { writer, source, before, gtids, lastCommitMs, bytes, ...(stored && { stored }) };
+  const sealed = recipients.length > 0 ? await digested(encoded) : undefined;
+  const header = { writer, source, before, gtids, lastCommitMs, bytes, ...sealed?.fields };
   const { key, line } = encodeSegmentHeader(timeline, header);
   let storedBytes = line.length;
   async function* body(): Chunks {
     yield line;
-    for await (const chunk of chunks) {
+    for await (const chunk of sealed?.chunks ?? encoded) {
       storedBytes += chunk.length;
       yield chunk;
     }
+    if (sealed?.fields.uploadId !== undefined)
+      await store.put(digestKey(key), Buffer.from(JSON.stringify(sealed.digest())), { signal });
   }
   // What has been read ahead takes the memory of two buffers.
   const memory = recipients.length > 0 && { buffers: 1 };
@@ -66,8 +73,12 @@ export async function uploadSegment(target: ArchiveTarget, cut: Cut): Promise<Up
   return { key, header, storedBytes };
 }
 
-/** The header precedes the body, so only a body that fits in memory gets a digest. */
-async function digested(encoded: Chunks): Promise<{ chunks: Chunks; stored?: Digest }> {
+interface Digested extends ReturnType<typeof measure> {
+  readonly fields: Pick<SegmentHeader, 'stored' | 'uploadId'>;
+}
+
+/** The header precedes the body, so it has the digest only of a body that fits in memory. */
+async function digested(encoded: Chunks): Promise<Digested> {
   const measured = measure(encoded);
   const rest = measured.chunks[Symbol.asyncIterator]();
   const ahead: Uint8Array[] = [];
@@ -77,11 +88,12 @@ async function digested(encoded: Chunks): Promise<{ chunks: Chunks; stored?: Dig
   }
   for (let bytes = 0; bytes <= DIGESTED_BYTES * 1.05;) {
     const next = await rest.next();
-    if (next.done === true) return { chunks: chunks(), stored: measured.digest() };
+    if (next.done === true)
+      return { ...measured, chunks: chunks(), fields: { stored: measured.digest() } };
     ahead.push(next.value);
     bytes += next.value.length;
   }
-  return { chunks: chunks() };
+  return { ...measured, chunks: chunks(), fields: { uploadId: randomUUID() } };
 }
 
 async function* binlogOf(head: Buffer, { file, offset, end }: Cut): Chunks {

@@ -12,7 +12,12 @@ import type { ArchiveIndex } from '../archiver/archive-index.ts';
 import { listSegments, markDamaged, openSegment } from '../archiver/catalog.ts';
 import type { Archive } from '../archiver/chain.ts';
 import { branchesOf } from '../archiver/forks.ts';
-import { ArchiveDamagedError, type Marker, type SegmentRef } from '../archiver/format.ts';
+import {
+  ArchiveDamagedError,
+  digestKey,
+  type Marker,
+  type SegmentRef,
+} from '../archiver/format.ts';
 import type { TimelineContent } from '../archiver/lineage.ts';
 import { type CountRange, inBatches, segmentsIn } from '../archiver/listing.ts';
 import { writeMarker } from '../archiver/markers.ts';
@@ -29,7 +34,7 @@ import {
   rangesToCompare,
   upToGap,
 } from './plan.ts';
-import { checkedSegment } from './segment-body.ts';
+import { checkedSegment, digestBeside } from './segment-body.ts';
 
 const BATCH_KEYS = 5_000;
 /** A merge or a damaged segment makes another listing necessary. */
@@ -174,14 +179,18 @@ class Transfer {
       if (codeOf(cause) !== 'STORE_DENIED') throw cause;
       throw new ArchiveDamagedError(key, messageOf(cause), { cause });
     });
-    const { before, gtids } = opened.header;
+    const { before, gtids, uploadId } = opened.header;
     const fits = (): boolean => containsGtids(this.end, before);
     const isForked = this.#isForked;
     async function* body(): Chunks {
-      yield* checkedSegment(key, opened);
+      const digest = uploadId ? await digestBeside(source, key, { signal }) : undefined;
+      yield* checkedSegment(key, opened, digest);
       if (isForked || !fits()) await earlier;
       signal.throwIfAborted();
       if (!fits()) throw new BeyondGap();
+      // A locked bucket refuses to replace what an interrupted pass has written.
+      if (digest && digest.sha256 !== (await digestBeside(store, key, { signal }))?.sha256)
+        await store.put(digestKey(key), Buffer.from(JSON.stringify(digest)), { signal });
     }
     try {
       await store.put(key, body(), { signal, maxBytes: bytes, buffers: 1 });
@@ -197,7 +206,8 @@ class Transfer {
 
 async function isWholeInCopy({ store, signal }: Pass, key: string): Promise<boolean> {
   try {
-    for await (const _ of checkedSegment(key, await openSegment(store, key, { signal })));
+    const digest = await digestBeside(store, key, { signal });
+    for await (const _ of checkedSegment(key, await openSegment(store, key, { signal }), digest));
     return true;
   } catch (error) {
     if (codeOf(error) === 'ARCHIVE_DAMAGED') return false;

@@ -1,20 +1,35 @@
 /** Checks a segment on its way to the second store, without the private key. */
 import { codeOf, messageOf } from '@radondb/runtime';
 import type { openSegment } from '../archiver/catalog.ts';
-import { ArchiveDamagedError } from '../archiver/format.ts';
-import { checked, decodeObject } from '../backups/codec.ts';
+import { ArchiveDamagedError, digestKey } from '../archiver/format.ts';
+import { checked, type Digest, decodeObject } from '../backups/codec.ts';
 import { AGE_MAGIC } from '../backups/encryption.ts';
-import type { Chunks } from '../store/store.ts';
+import { type Chunks, readObject, type Store, type StoreCall } from '../store/store.ts';
+
+/** The digest that is stored beside a segment. Undefined if it is missing or malformed. */
+export async function digestBeside(
+  store: Store,
+  key: string,
+  call: StoreCall,
+): Promise<Digest | undefined> {
+  const text = String(await readObject(store, digestKey(key), call));
+  return /^\{"bytes":[1-9]\d*,"sha256":"\w{64}"\}$/.test(text) ? JSON.parse(text) : undefined;
+}
 
 /**
  * The stored bytes of the segment. It throws before its end if they are damaged. Of an encrypted
- * segment whose header has no digest, only the beginning can be checked.
+ * segment that 0.6.0 or earlier stored without a digest, only the beginning can be checked.
+ * @param beside from `digestBeside`, if the header has an `uploadId`
  * @throws ArchiveDamagedError, StoreError
  */
 export async function* checkedSegment(
   key: string,
   { header, line, start, rest }: Awaited<ReturnType<typeof openSegment>>,
+  beside: Digest | undefined,
 ): Chunks {
+  const stored = header.stored ?? beside;
+  if (stored === undefined && header.uploadId !== undefined)
+    throw new ArchiveDamagedError(key, 'its digest is missing or damaged');
   let head = start;
   while (head.length < AGE_MAGIC.length) {
     const next = await rest.next();
@@ -27,7 +42,7 @@ export async function* checkedSegment(
   })();
   yield line;
   try {
-    if (header.stored !== undefined) yield* checked(body, header.stored, 'it');
+    if (stored !== undefined) yield* checked(body, stored, 'it');
     else if (head.subarray(0, AGE_MAGIC.length).equals(AGE_MAGIC)) yield* body;
     else yield* decodable(key, body, header.bytes);
   } catch (cause) {

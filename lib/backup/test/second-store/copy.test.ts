@@ -5,7 +5,7 @@ import { backupFolder } from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { ArchiveIndex } from '../../src/archiver/archive-index.ts';
-import { listSegments, markDamaged } from '../../src/archiver/catalog.ts';
+import { deleteSegmentsWithin, listSegments, markDamaged } from '../../src/archiver/catalog.ts';
 import { archiveGtids } from '../../src/archiver/fill.ts';
 import { Merger } from '../../src/archiver/merger.ts';
 import { uploadSegment } from '../../src/archiver/upload.ts';
@@ -158,20 +158,41 @@ for (const isEncrypted of [false, true]) {
   });
 }
 
-test('an encrypted segment that is too large for a digest is stored and copied whole', async (t) => {
+test('a large encrypted segment is checked against a digest that is stored beside it', async (t) => {
   const { first, second, copy, backUp } = twoStores();
   const member = aMember(t);
   const end = 17 * 1024 ** 2;
   member.append(randomBytes(end));
   const recipients = [await identityToRecipient(await generateIdentity())];
-  const { key, header } = await uploadSegment(member.target(first, { recipients }), {
-    ...{ file: `${member.dataFolder}/binlog.000001`, offset: 0, end, format: Buffer.alloc(120) },
-    ...{ source: 'a'.repeat(12), before: gtids('1'), gtids: gtids('2'), lastCommitMs: 1 },
-  });
+  const upload = () =>
+    uploadSegment(member.target(first, { recipients }), {
+      ...{ file: `${member.dataFolder}/binlog.000001`, offset: 0, end, format: Buffer.alloc(120) },
+      ...{ source: 'a'.repeat(12), before: gtids('1'), gtids: gtids('2'), lastCommitMs: 1 },
+    });
+  const archived = (store) => [...store.objects.keys()].filter((it) => it.includes('/binlog/'));
+  const { key } = await upload();
   backUp(1);
-  await copy();
-  assert.equal(header.stored, undefined);
-  assert.ok(second.objects.get(key).bytes > end);
+  flipLastByte(first, key);
+  assert.match((await copy()).problem?.message ?? 'copied', /seg: it is damaged/);
+  flipLastByte(first, key);
+
+  const digest = first.objects.get(`${key}.digest`).content;
+  for (const harmed of [null, '', 'null', '{"bytes":1']) {
+    if (harmed === null) await first.delete(`${key}.digest`);
+    else first.set(`${key}.digest`, Buffer.from(harmed));
+    assert.match((await copy()).problem.message, /seg: its digest is missing or damaged/);
+  }
+  assert.deepEqual(archived(second), []);
+
+  first.set(`${key}.digest`, digest);
+  assert.equal((await copy()).problem, undefined);
+  assert.deepEqual(archived(second), [`${key}.digest`, key]);
+  assert.ok(second.objects.get(key).content.equals(first.objects.get(key).content));
+  assert.notEqual((await upload()).key, key, 'B2: other bytes need another key');
+  for (const store of [first, second]) {
+    await deleteSegmentsWithin(store, FOLDER, gtids('1-2'));
+    assert.deepEqual(archived(store), []);
+  }
 });
 
 test('the verdict on a segment without a digest applies only to the same bytes', async () => {
