@@ -92,16 +92,47 @@ test('a replica with void transactions in its relay log offers nothing', async (
   assert.equal(offers(), 'nothing');
 });
 
-test('the elected replica offers nothing, even if another is elected next', async (t) => {
-  const { raft, server, offers, promises, follows } = await aReplica(t);
+/** B is elected for epoch 2, and is still applying its relay log when epoch 3 begins. */
+async function aRevokedReplica(t) {
+  const replica = await aReplica(t);
+  const { raft, server, offers, promises } = replica;
   await promises(2);
+  server.executed = gtids('1:1-8');
+  server.retrieved = gtids('1:1-10');
   server.make('waitExecuted', 'hangs');
   raft.commit(elect(2, 'B', '1:1-10'));
   assert.equal(offers(), 'nothing');
   await eventually('it is offline', () => server.offline);
   await promises(3);
+  assert.deepEqual([offers(), server.offline], ['nothing', true]);
+  return replica;
+}
+
+test('a replica whose promotion was revoked serves reads like any other', async (t) => {
+  const { raft, server, lag, offers, follows } = await aRevokedReplica(t);
   await follows(3);
-  assert.equal(offers(), 'nothing');
+  lag(3_600_000);
+  assert.deepEqual([offers(), server.offline], ['synced', false]);
+  raft.commit(open(3, '3:1'));
+  assert.equal(offers(), 'lagging');
+});
+
+test('a revoked replica stays closed with void transactions, or if it is fenced', async (t) => {
+  const diverged = await aRevokedReplica(t);
+  diverged.server.executed = gtids('1:1-9');
+  await diverged.follows(3, '1:1-9');
+  const fenced = await aRevokedReplica(t);
+  await fenced.member.fence(true);
+  await fenced.follows(3);
+  for (const { server, offers } of [diverged, fenced])
+    assert.deepEqual([offers(), server.offline], ['nothing', true]);
+});
+
+test('a revoked replica that is elected again stays closed (I6)', async (t) => {
+  const { raft, server, member, offers } = await aRevokedReplica(t);
+  raft.commit(elect(3, 'B', '1:1-10'));
+  await eventually('it is promoted', () => member.why.includes('promoted for epoch 3'));
+  assert.deepEqual([offers(), server.offline], ['nothing', true]);
 });
 
 test('an isolated, errant or fenced replica cannot be the fallback', async (t) => {

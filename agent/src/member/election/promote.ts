@@ -15,6 +15,7 @@ import {
 import { everyOne, MAX_TIMER_MS, whileProgressing } from '@radondb/runtime';
 import { lastOpened, type Primaryship } from '../../core/cluster-log.ts';
 import { isWholeAgain } from '../../core/content.ts';
+import type { ServerContent } from '../../ports.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { otherVoters } from '../peer-reports.ts';
 import { stopThrottling } from '../primary/flow-control.ts';
@@ -45,41 +46,14 @@ export async function prepareEpoch(
 ): Promise<void> {
   const { server, file, cluster, clock, primaryState } = context;
   const { epoch } = primaryship;
-  const base = parseGtidSet(primaryship.base);
   const steps: TimedStep[] = [];
   const done = (name: string): void => void steps.push({ name, atMs: clock.unixMs() });
 
-  context.replicaState.stopServing();
-  if (server.state === 'down') await startAndCheckData(context, base, signal);
-  const first = server.sql.content();
-  await everyOne([first, disconnectClients(context, 'Promotion', 1_000), stopThrottling(context)]);
-  let held = await first;
-  if (!containsGtids(held.executed, base)) {
-    const { executed } = held;
-    const applyAll = (): Promise<void> => drain(context, { base, executed }, signal);
-    const unapplied = subtractGtids(base, executed);
-    await withForceApply(context, { unapplied, drain: applyAll }, signal);
-    held = await server.sql.content();
-  }
-  if (held.serverUuid !== primaryship.uuid) {
-    throw new EpochRefusedError(
-      `its server_uuid changed from ${primaryship.uuid} to ${held.serverUuid} after the election`,
-    );
-  }
-  if (!containsGtids(held.executed, base)) {
-    throw new EpochRefusedError(
-      `lacks the required transactions ${formatGtidSet(subtractGtids(base, held.executed))}`,
-    );
-  }
-  const unapplied = subtractGtids(held.retrieved, held.executed);
-  if (!isEmptyGtids(unapplied)) {
-    throw new EpochRefusedError(
-      `its relay log has ${formatGtidSet(unapplied)}, which the election did not include`,
-    );
-  }
+  const held = await applyBase(context, primaryship, signal);
   await cancelRepair(context);
   done('drained');
   requireElected(context, epoch, signal);
+  context.replicaState.stopServing();
   const lost = file.record.amnesiaSinceEpoch;
   // These run concurrently, because each waits for its own disk I/O. All must finish before mysqld
   // becomes writable: its binlog may then have unacknowledged transactions (I8, I9), and a commit
@@ -139,6 +113,48 @@ export async function prepareEpoch(
     steps,
     unacknowledgedBefore,
   });
+}
+
+/**
+ * Blocks clients, starts mysqld if necessary, and verifies that it has executed exactly the base (I4).
+ * @throws EpochRefusedError
+ */
+async function applyBase(
+  context: MemberContext,
+  primaryship: Primaryship,
+  signal: AbortSignal,
+): Promise<ServerContent> {
+  const { server } = context;
+  const base = parseGtidSet(primaryship.base);
+  context.replicaState.closeForPromotion();
+  if (server.state === 'down') await startAndCheckData(context, base, signal);
+  const first = server.sql.content();
+  await everyOne([first, disconnectClients(context, 'Promotion', 1_000), stopThrottling(context)]);
+  let held = await first;
+  if (!containsGtids(held.executed, base)) {
+    const { executed } = held;
+    const applyAll = (): Promise<void> => drain(context, { base, executed }, signal);
+    const unapplied = subtractGtids(base, executed);
+    await withForceApply(context, { unapplied, drain: applyAll }, signal);
+    held = await server.sql.content();
+  }
+  if (held.serverUuid !== primaryship.uuid) {
+    throw new EpochRefusedError(
+      `its server_uuid changed from ${primaryship.uuid} to ${held.serverUuid} after the election`,
+    );
+  }
+  if (!containsGtids(held.executed, base)) {
+    throw new EpochRefusedError(
+      `lacks the required transactions ${formatGtidSet(subtractGtids(base, held.executed))}`,
+    );
+  }
+  const unapplied = subtractGtids(held.retrieved, held.executed);
+  if (!isEmptyGtids(unapplied)) {
+    throw new EpochRefusedError(
+      `its relay log has ${formatGtidSet(unapplied)}, which the election did not include`,
+    );
+  }
+  return held;
 }
 
 /**

@@ -20,7 +20,7 @@ import { confirmNewestEpoch, requirePreparedPrimary } from '../repair/preconditi
 import { ownMemberSince } from '../replication/account.ts';
 import { mayAcknowledge, sourceOf, upstreamSource } from '../replication/source.ts';
 import { disconnectClients } from '../supervisor/disconnect-clients.ts';
-import { verifyReaders } from './read-state.ts';
+import { reopenForReaders, verifyReaders } from './read-state.ts';
 import { startOrRequestRepair } from './start.ts';
 
 const RECEIVER_DEADLINE_MS = 2_500;
@@ -116,6 +116,7 @@ async function startReplication(
   await file.update({
     configVersion: Math.max(version, file.record.configVersion),
   });
+  await reopenForReaders(context);
   replicaState.markFollowing({
     epoch: primaryship.epoch,
     generation: server.generation,

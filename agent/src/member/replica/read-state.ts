@@ -35,7 +35,7 @@ export function readStateOf(context: MemberContext): ReadState {
 }
 
 function restrictionOf(context: MemberContext, kept: KeptReaders): ReadState | null {
-  if (isElected(context) || context.file.record.unsound) return 'closed';
+  if (kept.isClosed || isElected(context) || context.file.record.unsound) return 'closed';
   if (kept.isVerified) return null;
   if (context.clock.monotonicMs() - kept.promisedAtMs > UNVERIFIED_MS) return 'closed';
   return kept.isSwitchover ? null : 'awaiting-election';
@@ -68,6 +68,7 @@ export function keepReaders(context: MemberContext, epoch: number): void {
     wasFresh: isSameElection ? earlier.wasFresh : isFreshEnough(context, detectionMs),
     isSwitchover: revoke.planned !== null && isNextEpoch && !isUnverified,
     isVerified: false,
+    isClosed: earlier?.isClosed === true,
   });
 }
 
@@ -81,6 +82,18 @@ export function verifyReaders(
   if (kept?.epoch !== primaryship.epoch) return;
   const isValid = isEmptyGtids(beyond(content, primaryship));
   replicaState.keepReaders(isValid ? { ...kept, isVerified: true } : null);
+}
+
+/** Accepts read clients again after a revoked promotion, once nothing here can be void. */
+export async function reopenForReaders(
+  context: Needs<'cluster' | 'config' | 'file' | 'replicaState' | 'server'>,
+): Promise<void> {
+  const { file, replicaState, server } = context;
+  const kept = replicaState.keptReaders;
+  if (!kept?.isClosed || !kept.isVerified || !hasReaders(context) || isElected(context)) return;
+  if (file.record.unsound || file.record.inWriteService === true) return;
+  await server.sql.allowReadOnlyClients();
+  if (replicaState.keptReaders === kept) replicaState.keepReaders({ ...kept, isClosed: false });
 }
 
 /** Every election needs a majority, so none has happened while a majority knows of none. */

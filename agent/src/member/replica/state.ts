@@ -28,6 +28,8 @@ export interface KeptReaders extends EpochMark {
   readonly isSwitchover: boolean;
   /** All of its transactions are in the history of the elected member. */
   readonly isVerified: boolean;
+  /** It has blocked its clients for a promotion. */
+  readonly isClosed: boolean;
 }
 
 /** The state of replication on this member. Times are monotonic milliseconds. */
@@ -76,6 +78,11 @@ export class ReplicaState {
   /** The member no longer offers reads. Clients may still be connected. */
   stopServing(): void {
     this.keepReaders(null);
+  }
+
+  /** If the promotion is revoked, the member offers reads like a replica that was never elected. */
+  closeForPromotion(): void {
+    this.keepReaders(this.keptReaders && { ...this.keptReaders, isClosed: true });
   }
 
   keepReaders(kept: KeptReaders | null): void {
