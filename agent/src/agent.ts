@@ -281,7 +281,7 @@ export class Agent {
       ...agentTasks(false, {
         link: (signal) => this.#link.run(signal),
         migration: (signal) => leadMigration(context, this.#member, signal),
-        backlog: (signal) => sampleBacklog(context, signal),
+        backlog: (signal) => sampleBacklog(context, signal, () => this.#sender.changed()),
         logins: (signal) => this.#logins.run(() => this.#loginCircumstances(), signal),
         'flow-control': (signal) => controlFlow(context, signal),
         'slow-disk': (signal) => leaveSlowDisk(context, this.#member, signal),

@@ -276,6 +276,7 @@ export class Coordinator {
       unopenedEpochs: cluster.unopenedEpochs,
       founding: { clusterId: config.clusterId, voters: config.peers.map((p) => p.name) },
       failover: config.failover,
+      maxCatchUpMs: config.flowControl?.maxCatchUpMs,
       election: config.election,
     };
   }
@@ -331,7 +332,7 @@ export class Coordinator {
         });
       }
       case 'revoke': {
-        const { cause, reason } = decision;
+        const { cause, reason, faster } = decision;
         // The first election of a cluster is not a failover.
         log[epoch === 0 ? 'info' : 'warn']({ epoch: epoch + 1, cause }, 'starting an election');
         return await this.#propose({
@@ -339,6 +340,7 @@ export class Coordinator {
           epoch: epoch + 1,
           cause,
           ...(reason && { reason }),
+          ...(faster && { faster }),
           planned: null,
           noticedAtMs: atMs - Math.round(decision.noticedAgoMs),
           atMs,
@@ -346,6 +348,8 @@ export class Coordinator {
       }
       case 'elect': {
         const { member, uuid, base } = decision.choice;
+        const answered = this.#collection?.fresh(clock.monotonicMs()).map((it) => it.member);
+        log.info({ epoch, primary: member, answered }, 'choosing the primary');
         return await this.#propose({
           kind: 'elect',
           epoch,

@@ -120,6 +120,7 @@ function urgent(health: MemberHealth): string {
     health.lagging,
     health.awaitsElection,
     health.hostsRevision,
+    health.backlog?.transactions === 0,
     candidate ? null : why,
   ]);
 }

@@ -17,6 +17,7 @@ import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol';
 import { chooseLead } from './choose-lead.ts';
 import {
   type ClusterState,
+  failedPromotions,
   lastOpened,
   noOpsOf,
   type Primaryship,
@@ -333,13 +334,15 @@ function order(
     state.config.w;
   const slowness = slownessAmong(eligible);
   const otherSeries = otherSeriesAmong(state, eligible);
+  const isFaster = (p: Promised): boolean => p.live && p.member === state.revoke?.faster;
   const score = (p: Promised): readonly number[] => [
     p.member === preferences.prefer ? 0 : 1,
-    failedPromotions(state, p.member),
+    isFaster(p) ? 0 : failedPromotions(state, p.member),
     // A last resort, such as a member without disk space or with missing rows, ranks low.
     p.priority < 0 ? 1 : 0,
     isKnownToDiffer(p.member, state, preferences.election) ? 1 : 0,
     hasBinlogsForReplicas(p) ? 0 : 1,
+    isFaster(p) ? 0 : 1,
     otherSeries(p),
     isAvoided(p, eligible, preferences.election) ? 1 : 0,
     slowness(p),
@@ -352,11 +355,6 @@ function order(
   return [...eligible].sort(
     (a, b) => compare(score(a), score(b)) || (a.member < b.member ? -1 : 1),
   );
-}
-
-/** How often the member was elected without opening, since the last epoch that opened. */
-function failedPromotions(state: ClusterState, member: string): number {
-  return state.lineage.filter((p) => p.barrier === null && p.primary === member).length;
 }
 
 function compare(a: readonly number[], b: readonly number[]): number {

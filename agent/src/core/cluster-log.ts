@@ -31,6 +31,8 @@ export interface RevokeEntry {
   readonly epoch: number;
   readonly cause: string;
   readonly reason?: FailoverRecord['reason'];
+  /** The elected member was too slow, and this one can open sooner. It only ranks candidates. */
+  readonly faster?: string;
   /** The old and the new primary of a switchover; otherwise null. */
   readonly planned: { readonly from: string; readonly to: string } | null;
   /** When the failure was detected or the switchover disconnected clients, in Unix ms. */
@@ -159,6 +161,8 @@ export interface Primaryship {
   readonly writer?: History;
   /** The GTIDs of all `no-ops` entries, which no member needs. Absent until all can read them. */
   readonly noOps?: string;
+  /** Its promotion did not fail, but was revoked in favor of a faster member. */
+  readonly isOvertaken?: true;
 }
 
 export type Phase = 'none' | 'revoked' | 'elected' | 'open';
@@ -251,6 +255,12 @@ export function lastOpened(state: ClusterState): Primaryship | null {
   return state.lineage.findLast((p) => p.barrier !== null) ?? null;
 }
 
+/** How often the member was elected and failed to open, since the last epoch that opened. */
+export function failedPromotions(state: ClusterState, member: string): number {
+  return state.lineage.filter((p) => p.barrier === null && p.primary === member && !p.isOvertaken)
+    .length;
+}
+
 export function noOpsOf(state: ClusterState): GtidSet {
   return parseGtidSet(state.lineage.at(-1)?.noOps ?? '');
 }
@@ -339,10 +349,11 @@ function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {
     ...(entry.site?.kind === 'force' && { recovered: true }),
   };
   const failovers = [...state.failovers, record].slice(-FAILOVERS_KEPT);
-  return {
-    applied: true,
-    state: { ...state, epoch, phase: 'revoked', revoke: entry, failovers, ...(site && { site }) },
-  };
+  const lineage = state.lineage.map((it) =>
+    entry.faster && it.epoch === state.epoch ? { ...it, isOvertaken: true as const } : it,
+  );
+  const changes = { epoch, revoke: entry, failovers, lineage, ...(site && { site }) };
+  return { applied: true, state: { ...state, phase: 'revoked', ...changes } };
 }
 
 function elect(state: ClusterState, entry: ElectEntry): ApplyResult {

@@ -4,29 +4,18 @@
  */
 
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
-import { drainTimeMs } from '@radondb/api/agent-protocol';
 import { assertNever } from '@radondb/runtime';
 import { type Choice, choosePrimary, copierOf, type Promised } from './choose.ts';
-import {
-  currentPrimaryship,
-  lastOpened,
-  type Primaryship,
-  quorumOf,
-  wantedVoters,
-} from './cluster-log.ts';
+import { currentPrimaryship, lastOpened, quorumOf, wantedVoters } from './cluster-log.ts';
 import { crashDelayMs } from './crash-delay.ts';
+import { withEstimates } from './estimates.ts';
 import { timeoutExtensionMs } from './lateness.ts';
 import type { LeaderDecision, LeaderView, MemberObservation } from './leader-view.ts';
+import { overtake } from './overtake.ts';
 import { isKnownToDiffer, NON_PROMOTABLE_PATIENCE_MS } from './roles.ts';
 import { isMigrating, isStandby } from './site.ts';
-import { hasSlowDisk, judgeCommits, spareHungPrimary, stuckPromotion } from './stalled-primary.ts';
-import {
-  fasterCandidate,
-  RESTART_MS,
-  SIGNIFICANT_MS,
-  timeToOpenMs,
-  withCatchUp,
-} from './time-to-open.ts';
+import { hasSlowDisk, judgeCommits, spareHungPrimary } from './stalled-primary.ts';
+import { SIGNIFICANT_MS, timeToOpenMs } from './time-to-open.ts';
 
 export type { LeaderDecision, LeaderView, MemberObservation };
 
@@ -69,8 +58,8 @@ const SLOW_PATIENCE_MS = 5_000;
 const COPIER_PATIENCE_MS = 600_000;
 /** How long a voter that is down or unreachable is expected back from a restart. */
 const POD_RESTART_MS = 60_000;
-/** In one outage, a member is replaced by a faster one at most this often. */
-const MAX_OVERTAKES = 3;
+/** The longest wait for the member in whose favor a promotion was revoked. */
+const FASTER_PATIENCE_MS = 30_000;
 
 const PRIMARY_IS_UP: LeaderDecision = { do: 'wait', reason: 'Open', message: 'the primary is up' };
 
@@ -118,13 +107,7 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   const planned = state.revoke?.planned ?? null;
   const sticky =
     view.failover.enabled || planned !== null ? null : (lastOpened(state)?.primary ?? null);
-  const promises = view.promises.map((p) => {
-    const health = view.members.get(p.member)?.health ?? null;
-    return {
-      ...withCatchUp(p, health),
-      ...(health !== null && hasSlowDisk(health) && { hasSlowDisk: true }),
-    };
-  });
+  const promises = view.promises.map((p) => withEstimates(p, view));
   const choice = choosePrimary(state, promises, {
     prefer: planned?.to ?? sticky,
     only: sticky,
@@ -150,6 +133,10 @@ function awaitBetterCandidate(
     const message = `waiting up to ${COPIER_PATIENCE_MS / 60_000} minutes for ${copier}, which can continue its copy of the source`;
     return { do: 'wait', reason: 'MoreAnswers', message };
   }
+  const faster = lateFasterMember(view);
+  // The appliers keep running meanwhile, so this wait costs no time until one has finished.
+  if (faster !== null && timeToOpenMs(chosen) !== 0 && waited < FASTER_PATIENCE_MS)
+    return waitFor([faster], FASTER_PATIENCE_MS);
   // A crash recovery takes longer than a late promise, and would commit the unacknowledged tail.
   const running = !chosen.live && view.failover.enabled ? lateRunningVoters(view, times) : [];
   if (running.length > 0 && waited < SLOW_PATIENCE_MS) return waitFor(running, SLOW_PATIENCE_MS);
@@ -174,6 +161,16 @@ function waitFor(voters: readonly string[], ms: number): LeaderDecision {
     reason: 'MoreAnswers',
     message: `waiting ${ms} ms for ${voters.join(', ')}`,
   };
+}
+
+/** An overloaded member is often silent for a moment, so only a long silence ends the wait. */
+function lateFasterMember({ state, members, promises }: LeaderView): string | null {
+  const faster = state.revoke?.faster;
+  if (faster === undefined || promises.some(({ member }) => member === faster)) return null;
+  const sight = members.get(faster);
+  return sight !== undefined && sight.gone !== true && sight.silentMs < SLOW_PATIENCE_MS
+    ? faster
+    : null;
 }
 
 function lateRunningVoters(view: LeaderView, times: CoordinationTimes): readonly string[] {
@@ -241,10 +238,12 @@ function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecisio
     view.noCloneForMs,
     view.noProgressForMs ?? view.phaseForMs,
   );
+  const failure =
+    lost?.cause ?? (refusal !== null ? `${name} cannot be promoted: ${refusal}` : null);
+  const overtaken = failure === null ? overtake(view, current, reachableVoters(view, times)) : null;
   const cause =
-    lost?.cause ??
-    (refusal !== null ? `${name} cannot be promoted: ${refusal}` : null) ??
-    overtaken(view, current, times) ??
+    failure ??
+    overtaken?.cause ??
     (whileLeader(view, idleMs) > limitMs
       ? `${name} was not promoted in epoch ${view.state.epoch} within ${limitMs} ms`
       : null);
@@ -256,42 +255,7 @@ function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecisio
     };
   const backOffMs = view.unopenedEpochs <= 2 ? 0 : Math.min(100 * 2 ** view.unopenedEpochs, 5_000);
   if (view.phaseForMs < backOffMs) return { do: 'wait', reason: 'BackOff', message: cause };
-  return { do: 'revoke', cause, noticedAgoMs: lost?.agoMs ?? 0 };
-}
-
-/**
- * The reason to revoke an elected member that is still preparing, if another would open much sooner. The
- * number of attempts is limited, so that wrong estimates cannot keep the cluster closed.
- */
-function overtaken(
-  view: LeaderView,
-  { primary, base }: Primaryship,
-  times: CoordinationTimes,
-): string | null {
-  const tries = view.state.lineage.filter((p) => p.barrier === null && p.primary === primary);
-  if (!view.failover.enabled || tries.length > MAX_OVERTAKES || view.phaseForMs < SIGNIFICANT_MS)
-    return null;
-  const current = reachableVoters(view, times)
-    .filter(({ epoch }) => epoch === view.state.epoch)
-    .filter(
-      ({ member }) => member === primary || !isKnownToDiffer(member, view.state, view.election),
-    );
-  const elected = current.find(({ member }) => member === primary);
-  const stuck = elected && stuckPromotion(view, elected);
-  if (stuck) return stuck;
-  if (elected?.mysqld === 'starting') {
-    const running = current.filter(({ mysqld }) => mysqld === 'up');
-    if (running.length < quorumOf(view.state.config.voters.length)) return null;
-    // The start continues, and is expected to take as long again as it has taken so far.
-    const sooner = fasterCandidate(view.phaseForMs, running, '');
-    if (sooner === undefined || view.phaseForMs < RESTART_MS) return null;
-    return `${primary} is still starting mysqld, and the other voters can elect a primary without it`;
-  }
-  if (elected?.backlog === undefined) return null;
-  const sooner = fasterCandidate(drainTimeMs(elected.backlog), current, base);
-  if (sooner === undefined) return null;
-  const seconds = Math.round(drainTimeMs(elected.backlog) / 1_000);
-  return `${primary} needs about ${seconds} s to apply its relay log, and ${sooner.member} can take over sooner`;
+  return { do: 'revoke', cause, ...overtaken, noticedAgoMs: lost?.agoMs ?? 0 };
 }
 
 function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {

@@ -47,6 +47,8 @@ export interface LeaderView {
   readonly unopenedEpochs: number;
   readonly founding: { readonly clusterId: string; readonly voters: readonly string[] };
   readonly failover: HaSettings['failover'];
+  /** `spec.ha.flowControl.maxCatchUp`, unless flow control is off. */
+  readonly maxCatchUpMs?: number | undefined;
   readonly election?: ElectionSettings | undefined;
 }
 
@@ -57,6 +59,7 @@ export type LeaderDecision =
       readonly cause: string;
       readonly noticedAgoMs: number;
       readonly reason?: FailoverRecord['reason'];
+      readonly faster?: string;
     }
   | { readonly do: 'elect'; readonly choice: Extract<Choice, { kind: 'elect' }> }
   | { readonly do: 'transfer-leadership'; readonly to: string }

@@ -50,6 +50,8 @@ export interface MemberView {
   readonly unsound: string | null;
   /** It is a former primary that has not restarted, so a rewind may make a clone unnecessary. */
   readonly mayRewind: boolean;
+  /** The elected member reports a backlog that delays its promotion. */
+  readonly isElectedBehind?: boolean;
   /** Milliseconds since the current phase was applied. */
   readonly phaseForMs: number;
 }
@@ -78,7 +80,8 @@ export const CLONE_BEFORE_OPEN_MS = 5_000;
 /**
  * How long a stopped member delays its start during a promotion. The start would finish later
  * anyway, and competes for CPU and disk on a shared machine. The wait is short because the barrier
- * may need this member's acknowledgement if another voter is down.
+ * may need this member's acknowledgement if another voter is down. There is none if the elected
+ * member has a backlog, because this member may then be ready first.
  */
 export const START_AFTER_ELECT_MS = 500;
 
@@ -207,7 +210,8 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
     view.server === 'down' &&
     view.state.phase === 'elected' &&
     view.phaseForMs < START_AFTER_ELECT_MS &&
-    othersSuffice
+    othersSuffice &&
+    view.isElectedBehind !== true
   ) {
     return rest('down', `will start when ${current.primary} is the primary of epoch ${epoch}`);
   }

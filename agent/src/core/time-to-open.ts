@@ -3,28 +3,19 @@
  * (I4), so a wrong one costs time and never a write. Pure.
  */
 import { containsGtids, type MemberHealth, parseGtidSet, unionGtids } from '@radondb/api';
-import { drainTimeMs } from '@radondb/api/agent-protocol';
 import type { Promised } from './promised.ts';
 
-/**
- * The time assumed for starting mysqld, including crash recovery. If the start takes longer, the
- * leader replaces the member with a running one.
- */
+/** The time assumed for starting mysqld, including crash recovery, if none was measured. */
 export const RESTART_MS = 10_000;
 /** A smaller difference between two estimates is noise, and less than another election takes. */
 export const SIGNIFICANT_MS = 1_000;
 
-/** Adds the estimate from the member's health report to its promise. */
-export function withCatchUp(promise: Promised, health: MemberHealth | null): Promised {
-  const backlog = health?.backlog;
-  return backlog === undefined ? promise : { ...promise, catchUpMs: drainTimeMs(backlog) };
-}
-
-/** Null if the member has a backlog but no estimate for it. */
+/** Null if there is no estimate. */
 export function timeToOpenMs(promise: Promised): number | null {
   const isDrained = containsGtids(promise.executed, promise.content);
-  if (!promise.live) return isDrained ? RESTART_MS : null;
-  return isDrained ? 0 : (promise.catchUpMs ?? null);
+  const { live, restartMs = RESTART_MS, catchUpMs = null } = promise;
+  if (!live) return isDrained ? restartMs : null;
+  return isDrained ? 0 : catchUpMs;
 }
 
 /**
@@ -39,28 +30,15 @@ export function slownessAmong(promises: readonly Promised[]): (promise: Promised
   return (promise) => (timeMs(promise) - fastestMs < SIGNIFICANT_MS / 4 ? 0 : timeMs(promise));
 }
 
-/** A running member that holds all of `base` and would open much sooner than the elected one. */
-export function fasterCandidate(
-  remainingMs: number,
-  others: readonly MemberHealth[],
-  base: string,
-): MemberHealth | undefined {
-  return others.find(
-    ({ backlog, candidate, mysqld, executed, retrieved }) =>
-      backlog !== undefined &&
-      candidate &&
-      mysqld === 'up' &&
-      2 * (drainTimeMs(backlog) + SIGNIFICANT_MS) < remainingMs &&
-      containsGtids(
-        unionGtids(parseGtidSet(executed), parseGtidSet(retrieved)),
-        parseGtidSet(base),
-      ),
-  );
+/** Whether the member has executed or received all of `base`. */
+export function holdsAll({ executed, retrieved }: MemberHealth, base: string): boolean {
+  const held = unionGtids(parseGtidSet(executed), parseGtidSet(retrieved));
+  return containsGtids(held, parseGtidSet(base));
 }
 
 /** Whether the elected member was making progress when it sent this report. */
 export function isPromotionProgressing({ backlog, mysqld, working }: MemberHealth): boolean {
-  // A start has its own deadline, and another rule in coordinate.ts.
+  // A start has its own deadline, and another rule in overtake.ts.
   if (working || mysqld === 'starting') return true;
   return backlog !== undefined && backlog.transactions > 0 && backlog.stalledMs < SIGNIFICANT_MS;
 }

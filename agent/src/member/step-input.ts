@@ -1,8 +1,10 @@
 /** Collects the input of core/member-step.ts, and the updates that member.json needs first. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { lastOpened } from '../core/cluster-log.ts';
+import { drainTimeMs } from '@radondb/api/agent-protocol';
+import { currentPrimaryship, lastOpened } from '../core/cluster-log.ts';
 import type { MemberView } from '../core/member-step.ts';
+import { SIGNIFICANT_MS } from '../core/time-to-open.ts';
 import { amnesiaAfterRejoin, boundByLog, type MemberRecord } from '../disk/member-file.ts';
 import type { MemberContext, Needs } from './context.ts';
 import { liveEpoch } from './epoch-mark.ts';
@@ -15,6 +17,7 @@ export function memberView(context: MemberContext): MemberView {
   const { record } = file;
   const isNoWorseThanPrimary =
     repair.deferredInEpoch === cluster.state.epoch && repair.errant === null;
+  const elected = context.health?.current(currentPrimaryship(cluster.state)?.primary ?? '');
   return {
     self: config.member,
     state: cluster.state,
@@ -36,6 +39,8 @@ export function memberView(context: MemberContext): MemberView {
     reseed: repair.why ?? (record.outdated === true ? 'the cluster was restored' : null),
     unsound: isNoWorseThanPrimary ? null : (record.unsound ?? null),
     mayRewind: repair.mayRewind,
+    isElectedBehind:
+      elected?.backlog !== undefined && drainTimeMs(elected.backlog) > SIGNIFICANT_MS,
     phaseForMs: cluster.phaseForMs,
   };
 }

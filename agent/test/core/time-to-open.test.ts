@@ -9,6 +9,7 @@ import {
   aSight,
   elect,
   gtids,
+  open,
   revoke,
 } from './builders.ts';
 
@@ -99,7 +100,7 @@ suite('an elected member that applies its backlog', () => {
   test('is kept when the other member cannot take over, or gains too little', () => {
     for (const A of [{ retrieved: String(gtids('1:1-99')) }, { candidate: false }, { epoch: 1 }])
       assert.equal(watch({ members: members({ A: 0, B: 9_000 }, { A }) }).do, 'wait');
-    assert.equal(watch({ members: members({ A: 0, B: 1_900 }) }).do, 'wait');
+    assert.equal(watch({ members: members({ A: 0, B: 900 }) }).do, 'wait');
     const failover = { enabled: false, delayMs: 0 };
     assert.equal(watch({ members: members({ A: 0, B: 9_000 }), failover }).do, 'wait');
   });
@@ -113,5 +114,121 @@ suite('an elected member that applies its backlog', () => {
       return watch({ state: anOpenCluster(...log), members: sights }).do;
     };
     assert.deepEqual([2, 3, 4].map(after), ['revoke', 'revoke', 'wait']);
+  });
+});
+
+function decideIn(state, promises, sights, change = {}) {
+  const view = { state, promises, members: sights, choosableForMs: 5_000, ...change };
+  const decision = coordinate(aLeaderView(view));
+  return decision.do === 'elect' ? decision.choice.member : decision.reason;
+}
+
+suite('the election after a promotion was revoked in favor of a faster member', () => {
+  const overtaken = [revoke(2), elect(2, 'B', '1:1-100'), revoke(3, { faster: 'A' })];
+  const state = anOpenCluster(...overtaken);
+  const slow = [behind('B', 50), behind('C', 50)];
+  const sights = members({ A: 0, B: 34_000, C: 45_000 });
+  const withA = (change) => new Map([...sights, ['A', { ...sights.get('A'), ...change }]]);
+
+  test('is told the name of that member', () => {
+    const elected = anOpenCluster(revoke(2), elect(2, 'B', '1:1-100'));
+    const view = aLeaderView({ state: elected, phaseForMs: 3_000, members: sights });
+    assert.equal(coordinate(view).faster, 'A');
+  });
+
+  test('waits for it, also while it is silent for a moment', () => {
+    for (const choosableForMs of [0, 6_000, 29_000])
+      for (const silentMs of [0, 400, 4_000])
+        assert.equal(decideIn(state, slow, withA({ silentMs }), { choosableForMs }), 'MoreAnswers');
+    assert.equal(decideIn(state, [...slow, behind('A', 100)], sights, { choosableForMs: 0 }), 'A');
+  });
+
+  test('does not elect it if it lacks a transaction (I4), or is a last resort', () => {
+    assert.equal(decideIn(state, [...slow, behind('A', 99, 99)], sights), 'B');
+    assert.equal(decideIn(state, [...slow, { ...behind('A', 100), priority: -1 }], sights), 'B');
+  });
+
+  test('elects the least backlog without its answer, although that member was revoked', () => {
+    assert.equal(decideIn(state, slow, sights, { choosableForMs: 30_000 }), 'B');
+    assert.equal(decideIn(state, slow, withA({ silentMs: 5_000 })), 'B');
+    assert.equal(decideIn(state, slow, withA({ gone: true })), 'B');
+    assert.equal(decideIn(state, [behind('B', 50), behind('C', 100)], sights), 'C');
+  });
+
+  test('is final, unless the elected member fails', () => {
+    const watch = (B) => {
+      const now = { epoch: 3 };
+      const reports = members({ A: 0, B: 34_000, C: 0 }, { A: now, B: { ...now, ...B }, C: now });
+      const again = anOpenCluster(...overtaken, elect(3, 'B', '1:1-100'));
+      return coordinate(aLeaderView({ state: again, phaseForMs: 3_000, members: reports })).do;
+    };
+    assert.deepEqual([{}, { candidate: false }, { mysqld: 'hung' }].map(watch), [
+      'wait',
+      'revoke',
+      'revoke',
+    ]);
+  });
+});
+
+suite('a former primary that has crashed', () => {
+  const promises = [oldPrimary('1:1-100'), behind('B', 50), behind('C', 50)];
+  const sights = (B, A = {}) =>
+    members({ B, C: B }, { A: { mysqld: 'down', startMs: 2_000, ...A } });
+  const crashed = anOpenCluster(revoke(2));
+  const crashedAgain = (afterMs) => [
+    ...[revoke(2), elect(2, 'A', '1:1-100'), open(2, '1:100')],
+    revoke(3, { atMs: afterMs }),
+  ];
+
+  test('is elected if its last start was shorter than every backlog', () => {
+    assert.deepEqual(
+      [2_000, 4_000].map((ms) => decideIn(crashed, promises, sights(ms))),
+      ['B', 'A'],
+    );
+  });
+
+  test('is not elected over a backlog within maxCatchUp', () => {
+    assert.equal(decideIn(crashed, promises, sights(14_000), { maxCatchUpMs: 15_000 }), 'B');
+  });
+
+  test('gains nothing from its last start if its disk is slow or its commits stalled', () => {
+    assert.equal(decideIn(crashed, promises, sights(4_000, { syncMs: 600 })), 'B');
+    const stalled = anOpenCluster(revoke(2, { reason: 'CommitsStalled' }));
+    assert.equal(decideIn(stalled, promises, sights(4_000)), 'B');
+  });
+
+  test('is not preferred after its second crash in ten minutes', () => {
+    const after = (ms) => decideIn(anOpenCluster(...crashedAgain(ms)), promises, sights(60_000));
+    assert.deepEqual([500_000, 610_000].map(after), ['B', 'A']);
+    const state = anOpenCluster(...crashedAgain(590_000), {
+      ...elect(3, 'B', '1:1-100'),
+      atMs: 590_000,
+    });
+    const reports = members({ A: 0, B: 60_000 }, { A: { epoch: 3 }, B: { epoch: 3 } });
+    const view = { state, members: reports, noProgressForMs: 0 };
+    const watch = (phaseForMs) => coordinate(aLeaderView({ ...view, phaseForMs })).do;
+    assert.deepEqual([3_000, 15_000].map(watch), ['wait', 'revoke']);
+  });
+
+  test('takes over from a statement that runs longer than estimated', () => {
+    const state = anOpenCluster(revoke(2), elect(2, 'B', '1:1-100'));
+    const B = { backlog: { ...backlog(4_000), drainMs: 900, stalledMs: 4_000 } };
+    const view = aLeaderView({ state, phaseForMs: 3_000, members: members({ A: 0 }, { B }) });
+    assert.equal(coordinate(view).faster, 'A');
+  });
+
+  test('yields during its start to a replica that is ready, unless it would need a clone', () => {
+    const watch = (base, B, phaseForMs = 1_500) => {
+      const state = anOpenCluster(revoke(2), elect(2, 'A', base));
+      const reports = members({ B: 0, C: 9_000 }, { A: { mysqld: 'starting' }, B });
+      const { do: action, faster } = coordinate(
+        aLeaderView({ state, phaseForMs, members: reports }),
+      );
+      return faster ?? action;
+    };
+    assert.equal(watch('1:1-100', { priority: 0 }), 'B');
+    assert.equal(watch('1:1-100', { priority: -1 }), 'wait');
+    assert.equal(watch('1:1-103', { priority: 0 }), 'wait');
+    assert.equal(watch('1:1-103', { priority: 0 }, 10_000), 'revoke');
   });
 });

@@ -140,7 +140,6 @@ export async function answerPromise(
   context.findings.clear('Redundant');
   await recordLateNoOps(context, held);
   const unable = whyNoCandidate(context);
-  const own = config.peers.find((p) => p.name === config.member);
   const neverOpened = lastOpened(context.cluster.state) === null;
   const memberSince = ownMemberSince(context);
   // If the member has rejoined raft, another disk may have acknowledged writes in its name.
@@ -162,16 +161,17 @@ export async function answerPromise(
     source: held.source,
     candidate: unable === null,
     reason: unable,
-    priority:
-      isLastResort(context) ||
-      refusesLogins(context) ||
-      hasDiskFault(context) ||
-      context.repair.copy
-        ? LAST_RESORT
-        : (own?.priority ?? 0),
+    priority: electionPriority(context),
     memberSince,
     ...seriesField(context),
   };
+}
+
+export function electionPriority(context: MemberContext): number {
+  const { config, repair } = context;
+  if (isLastResort(context) || refusesLogins(context) || hasDiskFault(context) || repair.copy)
+    return LAST_RESORT;
+  return config.peers.find((p) => p.name === config.member)?.priority ?? 0;
 }
 
 /** Records no-ops that the observer has not seen yet. After a failure, the next answer retries. */

@@ -16,8 +16,15 @@ const OBSERVER_LATE_MS = 600;
 /** An older measurement is not reported. */
 const VALID_MS = 5_000;
 
-/** Also runs between epochs and during a promotion, when the estimate matters most. */
-export async function sampleBacklog(context: MemberContext, signal: AbortSignal): Promise<void> {
+/**
+ * Also runs between epochs and during a promotion, when the estimate matters most.
+ * @param announce tells the raft leader at once that this member could open before the elected one
+ */
+export async function sampleBacklog(
+  context: MemberContext,
+  signal: AbortSignal,
+  announce?: () => void,
+): Promise<void> {
   const { log, replicaState, observed } = context;
   const outlook = new RelayOutlook(mysqldLayout(context.config.directory).data);
   let seen: MysqlObservation | null = null;
@@ -29,6 +36,7 @@ export async function sampleBacklog(context: MemberContext, signal: AbortSignal)
       );
     } else replicaState.recordBacklog(null);
     const isBehind = (replicaState.backlog?.history.samples.at(-1)?.waiting ?? 0) > 0;
+    if (context.cluster.state.phase === 'elected') announce?.();
     const before = observed.observation;
     if (isBehind) await pause(BEHIND_INTERVAL_MS, signal);
     else await observed.sampled.wait(OBSERVER_LATE_MS, signal);

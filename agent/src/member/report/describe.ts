@@ -22,7 +22,7 @@ import { type UnsoundKind, unsoundKindOf } from '../../disk/unsound.ts';
 import { accountAuditOf } from '../../mysqld/account-audit.ts';
 import type { MysqlObservation, RaftStatus } from '../../ports.ts';
 import type { Needs } from '../context.ts';
-import { whyNoCandidate } from '../election/promise.ts';
+import { electionPriority, whyNoCandidate } from '../election/promise.ts';
 import { liveEpoch } from '../epoch-mark.ts';
 import type { Member } from '../member.ts';
 import { migrationField, migrationFindings } from '../migration/report.ts';
@@ -85,6 +85,8 @@ export function describeHealth(
     ...workingField(context),
     ...backlogField(context),
     ...seriesField(context),
+    ...(context.supervisor.startMs !== null && { startMs: context.supervisor.startMs }),
+    priority: electionPriority(context),
     mysqld: mysqldState(context),
     candidate: unable === null,
     why: whyOf(context, member, unable),

@@ -15,6 +15,7 @@ import { awaitsNoOps } from '../model/no-ops.ts';
 import type { Node } from '../model/node.ts';
 import { SOUND } from '../model/rules.ts';
 import { checkSeries } from '../model/upgrade.ts';
+import { backlogHealthOf } from './backlog.ts';
 import { grayHealthOf } from './gray.ts';
 import type { ProtocolWorld } from './world.ts';
 
@@ -57,7 +58,7 @@ export function reports(world: ProtocolWorld, node: Node, always: boolean): void
   const said = `${health.epoch} ${health.serving} ${health.paused} ${health.mysqld} ${health.candidate}`;
   if (!always && said === agent.said) return;
   agent.said = said;
-  Object.assign(health, grayHealthOf(world, node));
+  Object.assign(health, grayHealthOf(world, node), backlogHealthOf(world, node));
   agent.health.hear(health);
   for (const other of world.nodes)
     if (other !== node) world.tell(node, other, () => world.agent(other).health.hear(health));
@@ -110,7 +111,9 @@ interface Question {
 /** Retries until the member can promise or the request expires. */
 function answers(world: ProtocolWorld, question: Question): void {
   const { leader, member, epoch, until } = question;
-  const promised = promiseOf(world, member, epoch);
+  const { backlog } = world;
+  const isLate = backlog?.primary === member && world.now - member.phaseSince < backlog.lateMs;
+  const promised = isLate ? null : promiseOf(world, member, epoch);
   if (promised === null) {
     if (world.now < until && member.state.epoch <= epoch)
       world.later(5, () => answers(world, question));
@@ -195,9 +198,17 @@ function decides(world: ProtocolWorld, node: Node): void {
       return;
     case 'revoke': {
       const epoch = state.epoch + 1;
-      const { cause, reason } = decision;
-      const times = { noticedAtMs: 0, atMs: 0 };
-      proposes(world, node, { kind: 'revoke', epoch, cause, reason, planned: null, ...times });
+      const { cause, reason, faster } = decision;
+      const times = { noticedAtMs: world.now, atMs: world.now };
+      proposes(world, node, {
+        kind: 'revoke',
+        epoch,
+        cause,
+        reason,
+        faster,
+        planned: null,
+        ...times,
+      });
       return;
     }
     case 'elect':
@@ -218,7 +229,7 @@ function elects(
   const { epoch } = node.state;
   checkSeries(world, viewOf(world, node), member);
   const elected = { primary: member, uuid, base: formatGtidSet(base) };
-  proposes(world, node, { kind: 'elect', epoch, ...elected, atMs: 0 });
+  proposes(world, node, { kind: 'elect', epoch, ...elected, atMs: world.now });
 }
 
 function proposes(world: ProtocolWorld, node: Node, entry: ClusterEntry): void {

@@ -1,6 +1,7 @@
 /** The mutations of the simulation, each with a world and fault weights that expose it. */
 import { EMPTY_GTIDS } from '@radondb/api';
 import { whyDiscardCopy } from '../../../src/core/clone.ts';
+import { applyEntry } from '../../../src/core/cluster-log.ts';
 import { nextPauseStep } from '../../../src/core/pause.ts';
 import { MUTATIONS as OF_THE_MODEL } from '../model/mutations.ts';
 import type { Rules } from '../model/rules.ts';
@@ -53,11 +54,11 @@ export const GROWS_IN_AMBUSH = { ...AMBUSHED, ambushedTo: 5 };
 export const SHRINKS_IN_AMBUSH = { ...AMBUSHED, ambushedTo: 3 };
 
 const TUNED: Readonly<Record<string, Tuning>> = {
-  'I1: a commit returns one acknowledgement early': { from: 12, within: 300 },
+  'I1: a commit returns one acknowledgement early': { from: 23, within: 300 },
   'I2: W = 1 for five voters': { from: 31, within: 300 },
   'I2: a reader acknowledges': {
     world: { voters: 3, spares: 2, faults: { 'other voters': 20 } },
-    from: 115,
+    from: 162,
     within: 300,
   },
   'I3: elected with one promise fewer than Q': { from: 2, within: 300 },
@@ -77,7 +78,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'I4: the elected member does not check its base': {
     world: { voters: 3, faults: ELECTED_FAILS },
-    from: 512,
+    from: 528,
     within: 300,
   },
   'I5: the elected member drops its relay log without applying it': { from: 184, within: 300 },
@@ -87,7 +88,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
     from: 15,
     within: 300,
   },
-  'I6: clients are accepted before the barrier': { from: 30, within: 300 },
+  'I6: clients are accepted before the barrier': { from: 58, within: 300 },
   'I7: a primary without a lease keeps serving': { from: 362, within: 300 },
   'I7: a paused primary is resumed without a lease, to disconnect its clients': {
     world: { voters: 3, faults: { ...ONLY_THE_AMBUSH, 'primary is cut off': 1, compact: 20 } },
@@ -109,7 +110,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
       voters: 5,
       faults: { ...ONLY_THE_AMBUSH, 'primary and a holder fail': 1, compact: 5 },
     },
-    from: 169,
+    from: 442,
     within: 300,
   },
   'clone: a copy that needs purged binlogs is kept': {
@@ -127,12 +128,12 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'X2: recorded answers decide, and base is not checked': {
     world: { voters: 3, faults: ELECTED_FAILS },
-    from: 512,
+    from: 528,
     within: 300,
   },
   'X3: a switchover is canceled after the promise': {
     world: { voters: 3, faults: { switchover: 15 } },
-    from: 6,
+    from: 50,
     within: 300,
   },
   'X4: the disk of the last primary is not enough': { from: 2, within: 300 },
@@ -141,7 +142,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   'X6: a leaver keeps acknowledging': { world: VOTERS_CHANGE, from: 7, within: 300 },
   'liveness: a member that was errant in one epoch stays ineligible': {
     world: { voters: 5, faults: HOLDERS_FAIL },
-    from: 174,
+    from: 254,
     within: 300,
   },
   'X6: members change without a barrier: a removed voter held the only other copy': {
@@ -189,7 +190,12 @@ const TUNED: Readonly<Record<string, Tuning>> = {
     from: 1,
     within: 0,
   },
-  'X9: a voter is intact again without a marker write': { from: 273, within: 300 },
+  'liveness: a revoke does not name the faster member': {
+    world: WORLDS['three with a backlog'],
+    from: 5,
+    within: 100,
+  },
+  'X9: a voter is intact again without a marker write': { from: 333, within: 300 },
   'I2: W = 1 for five voters that leave and join': {
     world: GROWS_IN_AMBUSH,
     from: 6,
@@ -232,6 +238,11 @@ const OWN: readonly Pick<ProtocolMutation, 'rule' | 'what' | 'rules'>[] = [
     rule: 'clone',
     what: 'a copy that needs purged binlogs is kept',
     rules: { rebuilds: 20, whyDiscardCopy: (copy, it) => whyDiscardCopy(copy, it, EMPTY_GTIDS) },
+  },
+  {
+    rule: 'liveness',
+    what: 'a revoke does not name the faster member',
+    rules: { applyEntry: (state, entry) => applyEntry(state, { ...entry, faster: undefined }) },
   },
   {
     rule: 'X13',

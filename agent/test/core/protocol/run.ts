@@ -10,6 +10,7 @@ import { act } from '../model/steps.ts';
 import { beginUpgrade, changesImage, restartsForSeries } from '../model/upgrade.ts';
 import { proceedsWithChange } from '../model/voters.ts';
 import { changesInAmbush } from './ambush.ts';
+import { type Backlog, drawBacklog, isInStatement, whyTooSlow } from './backlog.ts';
 import { FAULTS, type Fault, type FaultName } from './faults.ts';
 import { type GrayFault, OBSERVE_MS, observes, RESUMES_WITHIN_MS, STALL_MS } from './gray.ts';
 import { leads, reports } from './leader.ts';
@@ -33,6 +34,8 @@ export interface ProtocolOptions {
   readonly upgrades?: boolean;
   /** A fault of gray.ts comes first. Another is under way when the other faults begin. */
   readonly gray?: boolean;
+  /** The crash of backlog.ts comes first. Another is under way when the other faults begin. */
+  readonly backlog?: boolean;
   readonly traced?: boolean;
 }
 
@@ -108,6 +111,7 @@ class Run {
       }
       if (world.random.chance(0.8)) this.#awaitRecovery();
       if (this.#options.gray) this.#injectGrayFaults();
+      if (this.#options.backlog) this.#injectBacklogs();
       this.#injectFaults();
       const from = world.now;
       this.#calm();
@@ -160,6 +164,42 @@ class Run {
     if (kind === 'mysqld hangs') world.freeze(node, 'mysqld', STALL_MS);
     world.gray = { kind, node, generation: node.mysql.generation };
     return world.gray;
+  }
+
+  #injectBacklogs(): void {
+    const world = this.#world;
+    const backlog = this.#crashBehindBacklog();
+    const { mysql, memory } = backlog.primary;
+    const { generation } = mysql;
+    this.#until(world.now + RECOVERY_MS, () => {
+      backlog.hasFailedAgain ||= mysql.generation > generation + 1 || memory.copy !== null;
+      return world.truth.epoch > backlog.epoch && world.truth.phase === 'open';
+    });
+    const why = whyTooSlow(world, backlog);
+    if (why !== null) throw new NoService(`no service: ${why}`);
+    this.#calm();
+    this.#crashBehindBacklog();
+    this.#until(world.now + world.random.below(4_000), () => false);
+  }
+
+  #crashBehindBacklog(): Backlog {
+    const world = this.#world;
+    this.#awaitRecovery();
+    this.#until(world.now + 2_000, () => false);
+    const primary = world.node(world.truth.lineage.at(-1)?.primary ?? '');
+    const backlog = drawBacklog(world, primary);
+    world.backlog = backlog;
+    world.say(
+      () =>
+        `${primary.name} crashes: ${JSON.stringify([backlog.startMs, backlog.lateMs, ...backlog.replicas.values()])}`,
+    );
+    world.write(primary, world.truth.epoch, true);
+    this.#until(world.now + 500, () => false);
+    // Half of the crashes leave a transaction that no replica has.
+    if (world.random.chance(0.5)) world.write(primary, world.truth.epoch, true);
+    primary.mysql.kill();
+    world.touched = true;
+    return backlog;
   }
 
   #writeFor(ms: number, stop: () => boolean): void {
@@ -318,7 +358,8 @@ class Run {
     if (mysql.receiver !== null)
       for (let i = world.random.below(3); i >= 0; i -= 1)
         if (world.deliver(node)) world.touched = true;
-    if (mysql.applying && (!world.slowAppliers.has(node) || world.random.chance(0.02)))
+    const applies = mysql.applying && !isInStatement(world, node);
+    if (applies && (!world.slowAppliers.has(node) || world.random.chance(0.02)))
       if (mysql.applyOne()) world.touched = true;
     if (world.random.chance(0.02))
       mysql.synced = Math.max(mysql.synced, world.random.below(mysql.relay.length + 1));
@@ -351,6 +392,7 @@ class Run {
     world.slowAppliers.clear();
     const stalled = world.gray?.node;
     world.gray = null;
+    world.backlog = null;
     if (stalled) world.commit(stalled);
     for (const node of world.nodes) {
       world.raft_.slow(world.idOf(node), { applyMs: 0 });

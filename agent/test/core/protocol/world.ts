@@ -21,6 +21,7 @@ import type { Node } from '../model/node.ts';
 import { abortJob } from '../model/steps.ts';
 import { type Ack, type Shape, World } from '../model/world.ts';
 import { AgentMemory } from './agent-memory.ts';
+import type { Backlog } from './backlog.ts';
 import { type GrayFault, isBinlogStuck, isCutOff } from './gray.ts';
 
 export interface ProtocolShape extends Shape {
@@ -48,6 +49,7 @@ export class ProtocolWorld extends World {
   readonly founders: readonly string[];
   readonly slowAppliers = new Set<Node>();
   gray: GrayFault | null = null;
+  backlog: Backlog | null = null;
   /** What the leader last said about why there is no open primary. */
   obstacle = '';
   readonly agents = new Map<Node, AgentMemory>();
@@ -185,6 +187,7 @@ export class ProtocolWorld extends World {
   }
 
   override startTime(node: Node): number {
+    if (this.backlog !== null) return this.backlog.startMs;
     if (this.rules.startsAreQuick || super.startTime(node) === 0) return 0;
     return this.random.chance(0.1) ? BARRIER_MS + 2_000 : 2_000;
   }

@@ -28,6 +28,8 @@ export const WORLDS = {
   'one that stalls': { voters: 1, gray: true },
   'three with gray faults': { voters: 3, gray: true, rules: { isStrict: true } },
   'five with gray faults': { voters: 5, gray: true },
+  'three with a backlog': { voters: 3, backlog: true },
+  'five with a backlog': { voters: 5, backlog: true },
 } satisfies Readonly<Record<string, ProtocolWorldOptions>>;
 
 export type WorldName = keyof typeof WORLDS;

@@ -94,6 +94,10 @@ const memberHealthSchema = Type.Object({
    * Absent on the primary, while mysqld does not answer, and from agents that do not measure it.
    */
   backlog: Type.Optional(backlogSchema),
+  /** How long the last start of its mysqld took, if this agent has started one. */
+  startMs: Type.Optional(count),
+  /** The priority that its promise would have. */
+  priority: Type.Optional(Type.Number()),
   /** The MySQL series of its mysqld, also while that is down. Absent: unknown. */
   series: Type.Optional(text),
 });
