@@ -21,6 +21,35 @@ function gtid(number) {
 }
 const query = (sql) => anEvent(EVENT_TYPE.QUERY, Buffer.from(`${'\0'.repeat(14)}${sql}`));
 
+test('the keys of a large event are stored in batches', async (t) => {
+  const id = Buffer.alloc(8);
+  // The table a.b has one INT column.
+  const map = Buffer.concat([id, Buffer.from([1, 97, 0, 1, 98, 0, 1, 3, 0, 0])]);
+  const rows = Buffer.concat([id, Buffer.from([2, 0, 1, 1]), Buffer.alloc(5 * 200_000)]);
+  const events = [
+    ...[gtid(1), query('BEGIN'), anEvent(EVENT_TYPE.TABLE_MAP, map)],
+    ...[anEvent(EVENT_TYPE.DELETE_ROWS, rows), anEvent(EVENT_TYPE.XID)],
+  ];
+  t.mock.method(ByteConnection, 'open', async () => ({
+    run() {},
+    close() {},
+    replies: () => events,
+  }));
+  const read = ({ type, body }, onKey) => {
+    if (type === EVENT_TYPE.DELETE_ROWS)
+      for (let at = 12; at < body.length; at += 5) onKey(null, '`id`=0');
+  };
+  const batches = [];
+  const onKeys = (keys) => batches.push(keys.length);
+  const to = parseGtidSet(`${UUID}:1`);
+  await catchUp({ read }, { from: EMPTY_GTIDS, to, onKeys, onProgress() {} });
+  assert.equal(
+    batches.reduce((sum, it) => sum + it),
+    200_000,
+  );
+  assert.ok(Math.max(...batches) < 25_000, String(batches));
+});
+
 test('a stream that ends inside its last transaction is incomplete', async (t) => {
   const first = [gtid(1), query('BEGIN'), anEvent(EVENT_TYPE.XID)];
   // A method that is mocked twice is not restored after the test.

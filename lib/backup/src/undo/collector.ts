@@ -13,6 +13,7 @@ import {
   decodeTableMap,
   EVENT_TYPE,
   type EventPicker,
+  RowsSplitter,
   readPackedRows,
   readStatement,
   type TableMap,
@@ -94,6 +95,7 @@ export class Collector {
   isClosed = false;
   readonly #parts: CollectorParts;
   readonly #maps = new Map<number, TableMap>();
+  readonly #splitter = new RowsSplitter();
   #current: Transaction = { gtid: EMPTY_GTIDS, commitUs: 0, role: 'other' };
   /** A table does not fit its rows. Later DDL is the clearer cause, if there is any. */
   #unfit: string | null = null;
@@ -108,9 +110,9 @@ export class Collector {
     this.#parts = parts;
     this.isTracking = isTracking;
     this.picker = {
-      maxEventBytes: parts.changes.maxEventBytes,
+      maxEventBytes: LIMITS.eventBytes,
       picks: (gtid, commitUs) => this.#begin(singleGtid(gtid), commitUs),
-      onEvent: (type, body) => this.#add([type, body]),
+      onEvent: (type, body) => this.#addInPieces([type, body]),
       onEnd: () => this.#end(),
       onStatement: (_gtid, schema, text) => this.#addOtherStatement({ schema, text }),
     };
@@ -157,6 +159,13 @@ export class Collector {
     const role = selection.single === null ? 'undecided' : 'selected';
     this.#current = { gtid, commitUs, role: isAdmitted ? role : 'other' };
     return isAdmitted || (this.isTracking && this.tables.length > 0 && this.#problem === null);
+  }
+
+  /** The server's max_allowed_packet limits a row, not an event with many of them. */
+  async #addInPieces([type, body]: LoggedEvent): Promise<void> {
+    if (body === null) return await this.#add([type, null]);
+    for (const piece of this.#splitter.split(type, body))
+      await this.#add([type, piece.length > this.#parts.changes.maxEventBytes ? null : piece]);
   }
 
   async #add(event: LoggedEvent): Promise<void> {

@@ -7,7 +7,14 @@ import {
   singleGtid,
   subtractGtids,
 } from '@radondb/api/gtid';
-import { BEFORE_DUMP, dumpedEvents, dumpRequest, TransactionEnd } from '@radondb/mysql/binlog';
+import {
+  BEFORE_DUMP,
+  type DumpedEvent,
+  dumpedEvents,
+  dumpRequest,
+  RowsSplitter,
+  TransactionEnd,
+} from '@radondb/mysql/binlog';
 import { ByteConnection, type ServerLogin, SqlError } from '@radondb/mysql/client';
 import { noteGarbage } from '@radondb/mysql/sql';
 import type { BinlogChanges } from './binlog-changes.ts';
@@ -86,6 +93,15 @@ async function readTransactions(
     keys.push([table, condition]);
     keyBytes += condition.length;
   };
+  const splitter = new RowsSplitter();
+  const read = async (event: DumpedEvent): Promise<void> => {
+    for (const body of splitter.split(event.type, event.body)) {
+      changes.read({ ...event, body }, onKey);
+      if (keyBytes <= BATCH_BYTES) continue;
+      await onKeys(keys.splice(0));
+      keyBytes = 0;
+    }
+  };
   for await (const event of dumpedEvents(source.replies(dumpRequest(from)))) {
     if (event.gtid !== undefined) {
       // A transaction also ends where the next one begins.
@@ -93,13 +109,9 @@ async function readTransactions(
       if (left === 0 || changes.isAllUnknown) break;
       end = containsGtids(wanted, singleGtid(event.gtid)) ? new TransactionEnd() : null;
     }
-    if (end !== null) changes.read(event, onKey);
+    if (end !== null) await read(event);
     if (end?.isAt(event)) [left, end] = [left - 1, null];
     noteGarbage(event.body.length);
-    if (keyBytes > BATCH_BYTES) {
-      await onKeys(keys.splice(0));
-      keyBytes = 0;
-    }
     if (performance.now() > reportMs) {
       onProgress(left);
       reportMs = performance.now() + PROGRESS_MS;

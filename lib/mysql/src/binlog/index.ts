@@ -20,6 +20,7 @@ export * from './pick-events.ts';
 export { queryLayout } from './query-event.ts';
 export { readEvents } from './read-events.ts';
 export * from './row-images.ts';
+export * from './rows-splitter.ts';
 export { type BinlogScan, scanBinlog, scanRelayLogs } from './scan.ts';
 export { readPreviousGtids, scanLogFile } from './scan-file.ts';
 export { type ColumnSize, decodeTableMap, type TableMap } from './table-map.ts';

@@ -33,17 +33,22 @@ export function readPackedRows(
   for (let image = 0; image < imagesPerRow; image += 1, at += Math.ceil(width / 8))
     if (!columns.every((_, position) => isSet(body, at, position))) return null;
   const images: Buffer[] = [];
-  while (at < body.length && width > 0) {
+  while (at < body.length && columns.length > 0) {
     const start = at;
-    let position = 0;
-    at += Math.ceil(width / 8);
-    for (const column of columns)
-      if (!isSet(body, start, position++)) at += sizeAt(body, at, column);
+    at = imageEnd(body, start, columns);
     images.push(body.subarray(start, at));
   }
   if (at !== body.length || images.length % imagesPerRow !== 0)
     throw new RangeError('the rows of an event do not fit its table');
   return { type, images };
+}
+
+/** Where the row image that begins at `start` ends. */
+export function imageEnd(body: Buffer, start: number, columns: readonly ColumnSize[]): number {
+  let at = start + Math.ceil(columns.length / 8);
+  let position = 0;
+  for (const column of columns) if (!isSet(body, start, position++)) at += sizeAt(body, at, column);
+  return at;
 }
 
 /** The changes that take the rows back, last row first. */
@@ -110,6 +115,6 @@ function sizeAt(image: Buffer, at: number, { bytes, lengthBytes }: ColumnSize): 
   return lengthBytes === 0 ? bytes : lengthBytes + image.readUIntLE(at, lengthBytes);
 }
 
-function isSet(bytes: Buffer, start: number, bit: number): boolean {
+export function isSet(bytes: Buffer, start: number, bit: number): boolean {
   return ((bytes[start + (bit >> 3)] ?? 0) & (1 << (bit & 7))) !== 0;
 }

@@ -12,6 +12,7 @@ import {
   joinRow,
   layoutOf,
   pickEvents,
+  RowsSplitter,
   readChangedRows,
   readPackedRows,
   splitRow,
@@ -75,6 +76,43 @@ test('an inverted and widened update decodes to the swapped rows', async () => {
     );
   });
   await fc.assert(property, { seed: 1, numRuns: 50 });
+});
+
+test('the pieces of a large event have its head and its rows, with any row image', () => {
+  const { WRITE_ROWS, UPDATE_ROWS, DELETE_ROWS, TABLE_MAP } = EVENT_TYPE;
+  const width = 9;
+  const head = Buffer.from([7, 0, 0, 0, 0, 0, 1, 0]);
+  const names = [1, 97, 0, 1, 98, 0];
+  const map = Buffer.from([
+    ...[...head, ...names],
+    ...[width, ...Buffer.alloc(width, 252), width, ...Buffer.alloc(width, 1), 0, 0],
+  ]);
+  const columns = decodeTableMap(map).columns() ?? [];
+  const value = fc.option(fc.nat(255).map((length) => Buffer.alloc(length, length)));
+  const row = fc.array(value, { minLength: width, maxLength: width });
+  const present = fc.integer({ min: 1, max: 2 ** width - 1 });
+  const property = fc.property(
+    fc.constantFrom(WRITE_ROWS, UPDATE_ROWS, DELETE_ROWS),
+    fc.tuple(present, present),
+    fc.array(row, { minLength: 1, maxLength: 100, size: 'max' }),
+    (type, both, rows) => {
+      const masks = both.slice(type === UPDATE_ROWS ? 0 : 1);
+      const body = Buffer.concat([
+        head,
+        Buffer.from([2, 0, width, ...masks.flatMap((it) => [it & 0xff, it >> 8])]),
+        ...rows.flatMap((it) => masks.map((mask) => pack(it.filter((_, at) => (mask >> at) & 1)))),
+      ]);
+      const splitter = new RowsSplitter();
+      assert.deepEqual([...splitter.split(TABLE_MAP, map)], [map]);
+      const pieces = [...splitter.split(type, body)];
+      assert.ok(pieces.every((it) => it.length <= 8192 && head.equals(it.subarray(0, 8))));
+      assert.deepEqual(
+        pieces.flatMap((it) => readChangedRows({ type, body: it }, columns)),
+        readChangedRows({ type, body }, columns),
+      );
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 test('a picked transaction is read from any chunks, and its checksums are verified', async () => {
