@@ -54,6 +54,7 @@ suite('versioned defaults', () => {
   test('a setting in the spec replaces the default, in any spelling', async () => {
     const config = {
       'SQL-MODE': 'ANSI',
+      'binlog-row-event-max-size': '8K',
       log_bin_trust_function_creators: false,
       'loose-innodb-native-foreign-keys': 0,
     };
@@ -67,6 +68,29 @@ suite('versioned defaults', () => {
     world.spec({ mysql: { config } });
     await converge(world);
     assert.deepEqual(configOf(world).mysql.config, config);
+  });
+
+  test('only a new cluster has large row events, of at most a quarter of a packet', async () => {
+    const sizeIn = (world: World) => configOf(world).mysql.config['binlog_row_event_max_size'];
+    const world = await aRunningCluster();
+    assert.equal(sizeIn(world), 1024 ** 2);
+    for (const [packet, expected, restarted] of [
+      ['1g', 1024 ** 2, 0],
+      ['2M', 512 * 1024, 3],
+    ] as const) {
+      world.spec({ mysql: { config: { 'max-allowed-packet': packet } } });
+      await converge(world);
+      assert.equal(sizeIn(world), expected);
+      assert.equal(restarts(world).filter((it) => it.startsWith('delete')).length, restarted);
+    }
+    const small = await aRunningCluster({ mysql: { resources: { limits: { memory: '768Mi' } } } });
+    assert.equal(sizeIn(small), 256 * 1024);
+    const earlier = await anEarlierCluster();
+    assert.equal(sizeIn(earlier), undefined);
+    earlier.spec({ mysql: { config: { binlog_row_event_max_size: '1M' } } });
+    await converge(earlier);
+    assert.equal(sizeIn(earlier), '1M');
+    assert.equal(restarts(earlier).filter((it) => it.startsWith('delete')).length, 3);
   });
 
   test('only a new cluster refuses stale reads as a standby, unless the spec decides', async () => {

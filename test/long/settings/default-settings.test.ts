@@ -17,6 +17,7 @@ for (const series of ['8.4', '9.7'] as const) {
     const server = await startBareServer(installation, options);
     t.after(() => server.close());
     const variables = Object.fromEntries(await server.sql('SHOW GLOBAL VARIABLES'));
+    assert.equal(variables.binlog_row_event_max_size, '1048576');
     assert.equal(variables.innodb_native_foreign_keys, series === '9.7' ? 'ON' : undefined);
   });
 }

@@ -6,9 +6,11 @@
  * To change a default, append a version. Never edit one that has been released.
  */
 
-import { isOn } from '../my-cnf/config-value.ts';
+import { isOn, valueIn } from '../my-cnf/config-value.ts';
 import type { Config } from '../my-cnf/dynamic-variables.ts';
 import { readVariableName } from '../my-cnf/variable-name.ts';
+import { wholeNumber } from '../my-cnf/variable-value.ts';
+import { readQuantity } from '../quantity.ts';
 import { DEFAULT_EXPORTER_IMAGE } from '../v1/monitoring.ts';
 
 export interface VersionedDefaults {
@@ -16,6 +18,8 @@ export interface VersionedDefaults {
   readonly config: Config;
   /** The default of `innodb_native_foreign_keys` on 9.7. Without it, a REPLACE makes replicas diverge. */
   readonly nativeForeignKeys: boolean;
+  /** The default of `binlog_row_event_max_size`, or 0. A replica scans a table without a key once for each event. */
+  readonly rowEventBytes: number;
   /** my.cnf names utf8mb4, because some builds of MySQL, such as conda-forge's, default to utf8mb3. */
   readonly pinsCharacterSet: boolean;
   /** The default of `spec.mysql.classicHashing`. */
@@ -67,6 +71,7 @@ export interface VersionedDefaults {
 const FIRST: VersionedDefaults = {
   config: {},
   nativeForeignKeys: false,
+  rowEventBytes: 0,
   pinsCharacterSet: false,
   classicHashing: false,
   durability: 'standard',
@@ -146,6 +151,7 @@ const SEVENTH: VersionedDefaults = { ...SIXTH, classicHashing: true };
 
 const EIGHTH: VersionedDefaults = {
   ...SEVENTH,
+  rowEventBytes: 1024 ** 2,
 };
 
 const VERSIONS = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH] as const;
@@ -161,12 +167,26 @@ export function versionedDefaults(version: number): VersionedDefaults {
 }
 
 /** `config` with the defaults of that version for the settings it does not have in any spelling. */
-export function withDefaultConfig(config: Config, version: number, series: string): Config {
-  const { config: common, nativeForeignKeys } = versionedDefaults(version);
+export function withDefaultConfig(
+  config: Config,
+  version: number,
+  series: string,
+  memoryLimit: string | number = '',
+): Config {
+  const { config: common, nativeForeignKeys, rowEventBytes } = versionedDefaults(version);
   // 8.4 has only native foreign keys, and their cascades fire no triggers.
   const isNative =
     nativeForeignKeys && series !== '8.4' && !isOn(config, 'enable_cascade_triggers');
-  const defaults = { ...common, ...(isNative && { innodb_native_foreign_keys: 'ON' }) };
+  // mysqlbinlog prints an event in Base64, which must fit into a statement.
+  const packetBytes = Number(wholeNumber(valueIn(config, 'max_allowed_packet') ?? '64M'));
+  // Each running statement holds one event, and a member of 512Mi has only 50 MiB to spare.
+  const isSmall = (readQuantity(String(memoryLimit)) ?? Number.POSITIVE_INFINITY) < 1024 ** 3;
+  const eventBytes = Math.min(rowEventBytes / (isSmall ? 4 : 1), Math.floor(packetBytes / 4));
+  const defaults = {
+    ...common,
+    ...(isNative && { innodb_native_foreign_keys: 'ON' }),
+    ...(eventBytes > 0 && { binlog_row_event_max_size: eventBytes }),
+  };
   const given = new Set(Object.keys(config).map((name) => readVariableName(name).modern));
   const missing = Object.entries(defaults).filter(([name]) => !given.has(name));
   return { ...Object.fromEntries(missing), ...config };

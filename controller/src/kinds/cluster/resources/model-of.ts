@@ -83,6 +83,7 @@ export function modelOf(options: {
         withSlowLog(withoutOperatorValues(config), spec.logs),
         persisted.defaultsVersion,
         version,
+        resources.limits.memory,
       ),
     },
     classicHashing: spec.mysql.classicHashing ?? defaults.classicHashing,
