@@ -19,6 +19,7 @@ import { spaceOf } from '@radondb/runtime/files';
 import type { AddressBook } from './cluster/address-book.ts';
 import { catchUp } from './cluster/catch-up.ts';
 import type { Cluster } from './cluster/cluster.ts';
+import { clusterStopOf } from './cluster/cluster-stop.ts';
 import { Coordinator } from './cluster/coordinator.ts';
 import { HealthSender } from './cluster/health-sender.ts';
 import { HealthTable } from './cluster/health-table.ts';
@@ -59,6 +60,7 @@ import { controlFlow } from './member/primary/flow-control.ts';
 import { leaveSlowDisk } from './member/primary/slow-disk.ts';
 import { sampleBacklog } from './member/replica/backlog-sampler.ts';
 import { describeHealth } from './member/report/describe.ts';
+import { GapRecorder } from './member/report/gap-recorder.ts';
 import { Monitor } from './member/report/monitor.ts';
 import { viewOf } from './member/report/task-view.ts';
 import { LastUpload } from './member/shutdown/last-upload.ts';
@@ -307,6 +309,7 @@ export class Agent {
     const budget = Promise.resolve(grace).then(shutdownBudget);
     const { archived = '' } = this.#taskHost.reported().archive ?? {};
     this.#context.switchoverState.beginTermination();
+    this.#sender.changed();
     if (switchover) await prepareShutdown(this.#context, this.#member, budget);
     else this.#coordinator.retire();
     // The connections of background tasks would delay a clean shutdown of mysqld.
@@ -325,6 +328,11 @@ export class Agent {
     const killAtMs = beganAtMs + (await budget).killAfterMs;
     await Promise.all([drained, this.#member.stop(switchover && canFailOver, onClosed, killAtMs)]);
     await uploaded;
+    const clusterStop = clusterStopOf(cluster.state, this.#health, clock.unixMs());
+    if (clusterStop)
+      await this.#parts.file
+        .update({ clusterStop })
+        .catch((error: unknown) => log.warn({ error: String(error) }, 'cannot save member.json'));
   }
 
   /** Without its raft log the agent can keep no lease, so mysqld must not outlive it (I7). */
@@ -394,6 +402,8 @@ export class Agent {
   #createSender(): HealthSender {
     const { clock, loop, log } = this.#parts;
     const sequence = clock.unixMs();
+    const gaps = new GapRecorder(this.#context);
+    loop.listeners.add((nowMs) => gaps.sample(nowMs, loop.lateMs));
     return new HealthSender({
       peers: this.#context.peers,
       names: () => this.#peerWatch.others().map(({ name }) => name),
@@ -402,6 +412,7 @@ export class Agent {
       describe: () => ({
         ...describeHealth(this.#context, this.#member, sequence),
         lateMs: loop.lateMs,
+        ...gaps.reported,
         ...(this.#coordinator.wasIsolated && { wasIsolated: true }),
         ...this.#volume.reported,
         ...(this.#hosts.revision && { hostsRevision: this.#hosts.revision }),

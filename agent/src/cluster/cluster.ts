@@ -231,6 +231,7 @@ function describe(entry: ClusterEntry): [fields: object, message: string] {
     case 'elect':
       return [{ epoch: entry.epoch, primary: entry.primary, base: entry.base }, 'primary elected'];
     case 'open':
+      if (entry.interruption) return [entry.interruption, 'period without writes recorded'];
       return [{ epoch: entry.epoch, barrier: entry.barrier }, 'promotion completed'];
     case 'members':
       return [{ version: entry.version, voters: entry.voters, w: entry.w }, 'voters changed'];

@@ -25,6 +25,7 @@ import { PAUSES_WINDOW_MS } from '../core/stalled-primary.ts';
 import { isPromotionProgressing } from '../core/time-to-open.ts';
 import type { EventLoopMonitor } from '../metrics/event-loop.ts';
 import type { RaftStatus } from '../ports.ts';
+import { type ClusterStop, clusterStopOf } from './cluster-stop.ts';
 import type { HealthTable } from './health-table.ts';
 import { type CollectionDeps, PromiseCollection } from './promise-collection.ts';
 
@@ -36,11 +37,13 @@ const STALL_MS = 200;
 /** For this long after a stall, no member is considered silent or lost. */
 const BLIND_MS = 200;
 const PROPOSE_TIMEOUT_MS = 2_000;
+const STOPPED = 'the cluster was stopped on request';
 
 export interface CoordinatorDeps extends CollectionDeps {
   readonly health: HealthTable;
   /** Set if the cluster is being recovered from this member's data. */
   readonly recovered: RecoveredHistory | null;
+  readonly file?: { readonly record: { readonly clusterStop?: ClusterStop } };
   readonly loop: Pick<EventLoopMonitor, 'lateMs' | 'listeners'>;
   /** The decisions that depend on the other site. */
   readonly site?: {
@@ -332,9 +335,18 @@ export class Coordinator {
         });
       }
       case 'revoke': {
-        const { cause, reason, faster } = decision;
+        const { health, file } = this.#deps;
+        const lastStop = file?.record.clusterStop;
+        const stop =
+          lastStop?.epoch === epoch ? lastStop : clusterStopOf(cluster.state, health, atMs);
+        const { reason, faster } = decision;
+        const cause = stop ? STOPPED : decision.cause;
+        const outageMs = health.outageMs(currentPrimaryship(cluster.state)?.primary ?? '', epoch);
         // The first election of a cluster is not a failover.
-        log[epoch === 0 ? 'info' : 'warn']({ epoch: epoch + 1, cause }, 'starting an election');
+        log[epoch === 0 || stop ? 'info' : 'warn'](
+          { epoch: epoch + 1, cause },
+          'starting an election',
+        );
         return await this.#propose({
           kind: 'revoke',
           epoch: epoch + 1,
@@ -342,8 +354,9 @@ export class Coordinator {
           ...(reason && { reason }),
           ...(faster && { faster }),
           planned: null,
-          noticedAtMs: atMs - Math.round(decision.noticedAgoMs),
+          noticedAtMs: stop?.atMs ?? atMs - Math.round(Math.max(decision.noticedAgoMs, outageMs)),
           atMs,
+          ...(stop && { steps: [{ name: 'stopped', atMs: stop.atMs }] }),
         });
       }
       case 'elect': {

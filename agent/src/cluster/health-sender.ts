@@ -115,6 +115,7 @@ function urgent(health: MemberHealth): string {
     bootId,
     synced,
     health.keepsSessions,
+    health.leaving,
     health.readersLeave,
     health.idleSessionsLeave,
     health.lagging,

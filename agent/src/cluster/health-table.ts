@@ -14,6 +14,8 @@ interface Heard {
 
 const REORDER_MS = 1_000;
 const CURRENT_MS = 1_000;
+/** The average time from a member's last report to its failure. */
+const HALF_INTERVAL_MS = 200;
 /** After a longer gap between two reports, nothing is known about the time before. */
 const GAP_MS = 2_000;
 const STATE = ['epoch', 'mysqld', 'disk', 'working', 'retrieved'] as const;
@@ -64,18 +66,27 @@ export class HealthTable {
     if (isOutOfOrder && heardAtMs - known.heardAtMs < REORDER_MS) return false;
     this.#heard.set(health.member, { health, heardAtMs });
     this.#noteChanges(known, { health, heardAtMs });
-    const served = known?.health.serving ?? null;
-    if (health.serving !== null) this.#stopped.delete(health.member);
-    else if (served !== null)
-      this.#stopped.set(health.member, {
-        epoch: served,
-        atMs: heardAtMs - (health.hungForMs ?? 0),
-      });
+    this.#noteOutage(known, { health, heardAtMs });
     if (health.serving !== null && health.paused !== true)
       this.#servedAtMs.set(`${health.member} ${health.serving}`, heardAtMs);
     if (known?.health === health && heardAtMs - known.heardAtMs < CURRENT_MS) return true;
     for (const listener of this.#listeners) listener();
     return true;
+  }
+
+  #noteOutage(before: Heard | undefined, { health, heardAtMs }: Heard): void {
+    const { member, epoch, serving, outageForMs, hungForMs = 0 } = health;
+    if (outageForMs !== undefined) {
+      // The report that was delayed least gives the earliest time.
+      const forMs = Math.max(outageForMs, this.outageMs(member, epoch));
+      this.#stopped.set(member, { epoch, atMs: heardAtMs - forMs });
+    } else if (serving !== null) this.#stopped.delete(member);
+    else if (before !== undefined && before.health.serving !== null) {
+      // An agent that has restarted does not know when its predecessor stopped serving.
+      const silentMs = heardAtMs - before.heardAtMs;
+      const forMs = Math.max(hungForMs, silentMs < CURRENT_MS ? 0 : silentMs - HALF_INTERVAL_MS);
+      this.#stopped.set(member, { epoch: before.health.serving, atMs: heardAtMs - forMs });
+    }
   }
 
   #noteChanges(before: Heard | undefined, { health, heardAtMs }: Heard): void {

@@ -274,7 +274,7 @@ function chooseWithoutDiverged(
   return {
     kind: 'wait',
     reason: 'NoDataQuorum',
-    message: `the newest transactions are only on ${ahead.map((p) => p.member).join(', ')}, together with diverged transactions of a former primary; missing: ${missing}. Start the missing members.`,
+    message: `the newest transactions are only on ${ahead.map((p) => p.member).join(', ')}, together with diverged transactions of a former primary; missing: ${missing}.`,
   };
 }
 
@@ -375,7 +375,7 @@ function noFenceQuorum(state: ClusterState, voters: readonly Promised[], quorum:
   return {
     kind: 'wait',
     reason: 'NoFenceQuorum',
-    message: `${voters.length} of ${quorum} needed voters have joined the election of epoch ${state.epoch}; missing: ${missingOf(state, voters)}. Start one of them.`,
+    message: `${voters.length} of ${quorum} needed voters have joined the election of epoch ${state.epoch}; missing: ${missingOf(state, voters)}.`,
   };
 }
 
@@ -385,7 +385,7 @@ function noDataQuorum(state: ClusterState, voters: readonly Promised[], quorum: 
   return {
     kind: 'wait',
     reason: 'NoDataQuorum',
-    message: `after a power loss or a storage failure, only ${whole.length} of ${quorum} needed voters are known to hold every acknowledged write (${whole.join(', ') || 'none'}); missing: ${missingOf(state, voters) || 'none'}. A member that has been primary since the cluster last accepted writes (${disks}) has them all, unless its data was replaced: start it with its volume.`,
+    message: `after a power loss or a storage failure, only ${whole.length} of ${quorum} needed voters are known to hold every acknowledged write (${whole.join(', ') || 'none'}); missing: ${missingOf(state, voters) || 'none'}. A member that has been primary since the cluster last accepted writes (${disks}) has them all, unless its data was replaced.`,
   };
 }
 
@@ -393,7 +393,7 @@ function noFloor(state: ClusterState, voters: readonly Promised[]): Choice {
   return {
     kind: 'wait',
     reason: 'NoDataQuorum',
-    message: `no available member has all the data that this site needs to become active; missing: ${missingOf(state, voters) || 'none'}. Start the missing members.`,
+    message: `no available member has all the data that this site needs to become active; missing: ${missingOf(state, voters) || 'none'}.`,
   };
 }
 
@@ -412,6 +412,6 @@ function incomparable(
   return {
     kind: 'stop',
     reason: 'Incomparable',
-    message: `no member holds every write: ${names.join(', ')}.${missing === '' ? '' : ` Missing: ${missing}.`} Nothing was changed; start the missing members, or restore a backup.`,
+    message: `no member holds every write: ${names.join(', ')}.${missing === '' ? '' : ` Missing: ${missing}.`} Nothing was changed. If no other member has the data, restore a backup.`,
   };
 }

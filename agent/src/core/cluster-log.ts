@@ -10,6 +10,7 @@ import {
   parseGtidSet,
   unionGtids,
 } from '@radondb/api';
+import type { Interruption } from '@radondb/api/agent-protocol';
 import { assertNever } from '@radondb/runtime';
 import type { History } from './history.ts';
 import type { Migrated } from './migration.ts';
@@ -24,6 +25,7 @@ import {
   type SiteNote,
   type SiteState,
 } from './site.ts';
+import { withGap } from './write-gaps.ts';
 
 /** Begins `epoch`. Once a quorum has promised it, no earlier epoch can acknowledge a write. */
 export interface RevokeEntry {
@@ -65,6 +67,11 @@ export interface OpenEntry {
   readonly series?: string;
   /** All members have reported `no-ops-v1`. */
   readonly readsNoOps?: true;
+  /**
+   * The epoch is already open, and this entry only reports a gap in its writes. An agent of 0.6.0
+   * refuses it as a repeated `open`, whereas a new kind of entry would stop that agent.
+   */
+  readonly interruption?: Interruption;
 }
 
 /** The history of a cluster that was recovered from one disk. Everything else is void (I4). */
@@ -189,6 +196,8 @@ export interface ClusterState {
   readonly lineage: readonly Primaryship[];
   /** The newest last; at most FAILOVERS_KEPT. */
   readonly failovers: readonly FailoverRecord[];
+  /** The newest last. They are only reported. */
+  readonly interruptions?: readonly Interruption[];
   /** Absent: the cluster is not one of two sites. */
   readonly site?: SiteState;
   /** The cluster began with a migration, which is complete. It is only reported. */
@@ -389,6 +398,8 @@ function elect(state: ClusterState, entry: ElectEntry): ApplyResult {
 function open(state: ClusterState, entry: OpenEntry): ApplyResult {
   if (entry.epoch !== state.epoch)
     return refused(state, `open ${entry.epoch} in epoch ${state.epoch}`);
+  if (entry.interruption && state.phase === 'open')
+    return { applied: true, state: withGap(state, entry.interruption) };
   const current = currentPrimaryship(state);
   if (state.phase !== 'elected' || current === null) {
     return refused(state, `epoch ${entry.epoch} is ${state.phase}, not elected`);

@@ -199,9 +199,29 @@ function explainWait(
       (working || (mysqld === 'starting' && candidate)) &&
       view.promises.every((it) => it.member !== member),
   );
-  if (late.length === 0) return { do: 'wait', reason: choice.reason, message: choice.message };
+  if (late.length === 0)
+    return {
+      do: 'wait',
+      reason: choice.reason,
+      message: choice.message + adviceFor(view, choice.reason),
+    };
   const message = late.map(({ member, why }) => `waiting for ${member}: ${why}`).join('; ');
   return { do: 'wait', reason: 'MoreAnswers', message };
+}
+
+/** A voter whose agent is connected is running, however late it answers. */
+function adviceFor({ state, members, promises }: LeaderView, reason: string): string {
+  if (!['NoFenceQuorum', 'NoDataQuorum', 'Incomparable'].includes(reason)) return '';
+  const missing = state.config.voters.filter((name) => promises.every((it) => it.member !== name));
+  const running = missing.filter((name) => members.get(name)?.disconnectedMs === null);
+  const absent = missing.filter((name) => !running.includes(name));
+  const waiting =
+    running.length > 0 ? ` Connected, but without an answer yet: ${running.join(', ')}.` : '';
+  const isEnough =
+    reason === 'NoFenceQuorum' &&
+    state.config.voters.length - absent.length >= quorumOf(state.config.voters.length);
+  if (absent.length === 0 || isEnough) return waiting;
+  return `${waiting} Start ${absent.join(' or ')} with its volume, or restore its network.`;
 }
 
 function absentCopier({ state, promises }: LeaderView): string | null {
@@ -365,7 +385,12 @@ function lossOf(view: LeaderView, name: string, times: CoordinationTimes): Failu
   const mayReconnect = sight.gone !== true && Number.isFinite(sight.silentMs);
   if (mayReconnect && (view.reconnectedForMs ?? times.reconnectMs) < times.reconnectMs) return null;
   if (sight.disconnectedMs !== null && (sight.gone || sight.disconnectedMs >= times.brokenMs)) {
-    return { cause: `the connection to ${name} was lost`, agoMs: sight.disconnectedMs };
+    // A member can hang for a long time before its connection breaks.
+    const wasHung =
+      Number.isFinite(sight.silentMs) &&
+      sight.silentMs - sight.disconnectedMs > times.silenceMs / 2;
+    const noticed = wasHung && { noticedAgoMs: sight.silentMs };
+    return { cause: `the connection to ${name} was lost`, agoMs: sight.disconnectedMs, ...noticed };
   }
   // If this agent never heard from the member, it may be new itself: count from its raft election.
   const silentMs = Number.isFinite(sight.silentMs) ? sight.silentMs : view.leaderForMs;

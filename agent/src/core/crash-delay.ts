@@ -1,5 +1,6 @@
 /** How a failover treats a primary that crashes, and one that crashes repeatedly. */
 import type { HaSettings } from '@radondb/api/agent-protocol';
+import { kindOf } from '@radondb/api/status';
 import type { ClusterState } from './cluster-log.ts';
 
 interface Phase {
@@ -16,7 +17,8 @@ export function crashDelayMs(
   { delayMs, immediateOnCrash }: HaSettings['failover'],
   { state, phaseForMs }: Phase,
 ): number {
-  const isRepeated = state.failovers.at(-1)?.kind === 'failover' && phaseForMs < REPEATED_WITHIN_MS;
+  const last = state.failovers.at(-1);
+  const isRepeated = last && kindOf(last) === 'failover' && phaseForMs < REPEATED_WITHIN_MS;
   return immediateOnCrash === true && !isRepeated ? 0 : delayMs;
 }
 
@@ -25,11 +27,11 @@ export function hasCrashedTwice(member: string, { state, phaseForMs }: Phase): b
   const last = state.failovers.at(-1);
   const nowMs = (last?.electedAtMs ?? last?.revokedAtMs ?? 0) + phaseForMs;
   const crashes = state.failovers.filter(
-    ({ kind, from, revokedAtMs }, index) =>
-      kind === 'failover' &&
-      from === member &&
+    (it, index) =>
+      kindOf(it) === 'failover' &&
+      it.from === member &&
       state.failovers[index - 1]?.openedAtMs !== null &&
-      nowMs - revokedAtMs < CRASHES_WITHIN_MS,
+      nowMs - it.revokedAtMs < CRASHES_WITHIN_MS,
   );
   return crashes.length >= 2;
 }

@@ -47,6 +47,8 @@ export interface MemberRecord extends UnsoundFields, MountIdentity {
   readonly hadData: boolean;
   /** The last planned stop did not finish cleanly. `count` includes those directly before it. */
   readonly uncleanStop?: { readonly atMs: number; readonly count: number } | undefined;
+  /** The last requested stop of the whole cluster that this member took part in. */
+  readonly clusterStop?: { readonly epoch: number; readonly atMs: number };
   /** The member is manually fenced. */
   readonly fencedByHand?: boolean;
   /** A recovery from this disk is pending, so this member may bootstrap the cluster log alone. */

@@ -3,8 +3,9 @@
  * nothing between scrapes. prom-client's default metrics are omitted, because they run a garbage
  * collection observer and another event loop monitor.
  */
-import type { FailoverRecord, MemberReport, MysqlReport } from '@radondb/api';
+import type { MemberReport, MysqlReport } from '@radondb/api';
 import { DISCONNECTION_CAUSES, type Disconnection, drainTimeMs } from '@radondb/api/agent-protocol';
+import { kindOf, unavailableMs } from '@radondb/api/status';
 import type { ProxyCounters } from '@radondb/proxy';
 import type { TaskStatus } from '@radondb/runtime';
 import { Counter, Gauge, Registry } from 'prom-client';
@@ -113,18 +114,19 @@ class ReportedMetrics implements AgentMetrics {
     if (this.#countedEpoch === null) {
       this.#countedEpoch = 0;
       // All kinds exist from the start, so that the first one is an increase.
-      for (const kind of ['bootstrap', 'failover', 'switchover']) counter.inc({ kind }, 0);
+      for (const kind of ['bootstrap', 'failover', 'switchover', 'restart'])
+        counter.inc({ kind }, 0);
     }
     for (const record of ended) {
       if (record.epoch <= this.#countedEpoch) continue;
       this.#countedEpoch = record.epoch;
       // The previous agent process has counted those that ended before this one started.
-      if ((record.openedAtMs ?? 0) >= startedAtMs) counter.inc({ kind: record.kind });
+      if ((record.openedAtMs ?? 0) >= startedAtMs) counter.inc({ kind: kindOf(record) });
     }
     const gauge = this.#gaugeOf('lastFailover', ['kind']);
     gauge.reset();
-    const last = ended.at(-1);
-    if (last !== undefined) gauge.set({ kind: last.kind }, durationSeconds(last));
+    const last = ended.findLast((it) => kindOf(it) !== 'restart');
+    if (last !== undefined) gauge.set({ kind: last.kind }, (unavailableMs(last) ?? 0) / 1_000);
   }
 
   #extra(extra: AgentMetricsExtra): void {
@@ -226,8 +228,4 @@ class ReportedMetrics implements AgentMetrics {
     }
     return counter;
   }
-}
-
-function durationSeconds(record: FailoverRecord): number {
-  return Math.max(0, (record.openedAtMs ?? record.noticedAtMs) - record.noticedAtMs) / 1_000;
 }

@@ -76,7 +76,7 @@ export const METRICS = Object.freeze({
   failovers: ['radondb_failovers_total', 'Completed changes of primary, by kind.'],
   lastFailover: [
     'radondb_last_failover_seconds',
-    'From noticing to open in the latest change of primary.',
+    'The write outage of the latest change of primary.',
   ],
   lease: [
     'radondb_lease_remaining_seconds',

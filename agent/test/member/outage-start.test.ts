@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { clusterStopOf } from '../../src/cluster/cluster-stop.ts';
 import { HealthTable } from '../../src/cluster/health-table.ts';
 import { coordinate } from '../../src/core/coordinate.ts';
 import { aHealth, aLeaderView, aSight } from '../core/builders.ts';
@@ -33,4 +34,62 @@ test('an interruption that has ended does not count', () => {
   const table = new HealthTable({ monotonicMs: () => 0 });
   for (const serving of [1, null, 1]) table.hear(aHealth({ serving }));
   assert.equal(table.outageMs('A', 1), 0);
+});
+
+/** The table after these reports, each with the time at which it is heard. */
+function tableAfter(...reports) {
+  let nowMs = 0;
+  const table = new HealthTable({ monotonicMs: () => nowMs });
+  for (const [atMs, health] of reports) {
+    nowMs = atMs;
+    table.hear(aHealth(health));
+  }
+  return table;
+}
+
+test('the outage includes a pause before the failure, even if a report is delayed', () => {
+  const table = tableAfter(
+    [1_000, { epoch: 1, serving: 1, paused: true, outageForMs: 100 }],
+    [9_000, { epoch: 1, mysqld: 'exited', outageForMs: 7_000 }],
+  );
+  assert.equal(table.outageMs('A', 1), 8_100);
+});
+
+test('the outage includes the restart of the agent', () => {
+  const table = tableAfter([1_000, { serving: 1 }], [3_500, { mysqld: 'exited' }]);
+  assert.equal(table.outageMs('A', 1), 2_300);
+});
+
+test('the outage includes a freeze before the connection broke', () => {
+  const sight = aSight({ silentMs: 5_500, disconnectedMs: 3_000 });
+  const members = new Map([...aLeaderView().members, ['A', sight]]);
+  assert.equal(coordinate(aLeaderView({ members })).noticedAgoMs, 5_500);
+});
+
+test('only a stop of the primary with a majority is a stop of the cluster', () => {
+  const { state } = aLeaderView();
+  const stopOf = (...names) =>
+    clusterStopOf(state, tableAfter(...names.map((member) => [0, { member, leaving: true }])), 7);
+  assert.deepEqual(
+    [stopOf('A'), stopOf('B', 'C'), stopOf('A', 'B')],
+    [undefined, undefined, { epoch: state.epoch, atMs: 7 }],
+  );
+});
+
+test('a blocked election asks to start only members that are not running', () => {
+  const messageWithout = (...absent) => {
+    const view = aLeaderView();
+    const sights = [...view.members].map(([name, it]) => [
+      name,
+      { ...it, silentMs: 2_000, disconnectedMs: absent.includes(name) ? 2_000 : null },
+    ]);
+    const state = { ...view.state, epoch: 2, phase: 'revoked' };
+    return coordinate({ ...view, state, promises: [], members: new Map(sights) }).message;
+  };
+  assert.match(
+    messageWithout(),
+    /missing: A, B, C\. Connected, but without an answer yet: A, B, C\.$/,
+  );
+  assert.doesNotMatch(messageWithout('A'), /start/i);
+  assert.match(messageWithout('A', 'C'), /yet: B\. Start A or C with/);
 });

@@ -1,3 +1,4 @@
+import { latestOfEachOutage } from '@radondb/api/status';
 import { messageOf } from '@radondb/runtime';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
@@ -35,9 +36,19 @@ async function explain(
   { last, output }: Options,
 ): Promise<void> {
   const cluster = await getCluster(access, name);
-  const { failovers = [], operations = [], oomKills = [] } = cluster.status ?? {};
+  const {
+    failovers: epochs = [],
+    interruptions = [],
+    operations = [],
+    oomKills = [],
+  } = cluster.status ?? {};
+  const failovers = output === 'table' ? latestOfEachOutage(epochs) : epochs;
   terminal.out(render(failovers.slice(0, last), name, output, terminal));
   if (output !== 'table') return;
+  const gaps = interruptions
+    .slice(0, last)
+    .map((it) => `${it.at}  ${it.unavailableMs} ms without writes, and no election: ${it.cause}`);
+  if (gaps.length > 0) terminal.out(`\n${gaps.join('\n')}\n`);
   const kills = oomKills
     .slice(0, last)
     .map(

@@ -11,12 +11,15 @@ export function kubeView(cluster: MysqlCluster): ClusterView {
 /** The inverse of `failoverStatus`. */
 function recordOf(status: FailoverStatus): FailoverRecord {
   const noticedAtMs = Date.parse(status.noticedAt);
-  const steps = status.steps.map(({ name, afterMs }) => ({ name, atMs: noticedAtMs + afterMs }));
+  const steps = status.steps.map(({ afterMs, ...step }) => ({
+    ...step,
+    atMs: noticedAtMs + afterMs,
+  }));
   const reachedAtMs = (name: string): number | null =>
     steps.find((step) => step.name === name)?.atMs ?? null;
   return {
     epoch: status.epoch,
-    kind: status.kind,
+    kind: status.kind === 'restart' ? 'failover' : status.kind,
     cause: status.cause,
     from: status.from ?? null,
     to: status.to ?? null,

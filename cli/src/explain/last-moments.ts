@@ -12,6 +12,7 @@ import {
   sumOf,
   timeOf,
 } from '@radondb/api/history';
+import { latestOfEachOutage } from '@radondb/api/status';
 import type { KubeAccess } from '../kube/connect.ts';
 import { renderTable } from '../output/table.ts';
 import { historyAccess } from '../top/history.ts';
@@ -36,7 +37,7 @@ export async function lastMomentsLines(
   count: number,
 ): Promise<readonly string[]> {
   const { failovers = [], members = [] } = cluster.status ?? {};
-  const failures = failovers
+  const failures = latestOfEachOutage(failovers)
     .slice(0, count)
     .flatMap(({ kind, from, epoch, noticedAt }) =>
       kind === 'failover' && from !== undefined

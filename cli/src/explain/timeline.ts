@@ -24,13 +24,13 @@ export function timelineLines(
         : `${unavailableMs} ms without writes`;
   const total = Math.max(unavailableMs ?? 0, ...steps.map(({ afterMs }) => afterMs), 1);
   let last = 0;
-  const rows = steps.map(({ name, afterMs }) => {
+  const rows = steps.map(({ name, afterMs, detail }) => {
     const tookMs = Math.max(0, afterMs - last);
     const row = [
       `  +${text(afterMs)}`,
       `${text(tookMs)}`,
       bar(last / total, tookMs / total),
-      describeStep(name),
+      detail ?? describeStep(name),
     ];
     last = afterMs;
     return row;

@@ -27,7 +27,7 @@ const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD
  * condition that needs attention is shown, so a new one cannot be forgotten.
  */
 const SUMMARIZED: readonly string[] = [
-  ...['Starting', 'FailoverInProgress', 'MembersNotReady', 'NotFollowing', 'VotersMissing'],
+  ...['Starting', 'MembersNotReady', 'NotFollowing', 'VotersMissing'],
   ...['TooFewMembers', 'ConfigPending', 'ReadOnlyInForce', 'Migrating'],
 ];
 
@@ -173,12 +173,23 @@ function whyNot(member: MemberStatus, extra: MemberView | undefined): string {
 
 export function lastChangeOf({ status }: MysqlCluster, terminal: Terminal): readonly string[] {
   const last = status?.lastFailover;
-  if (last === undefined) return [];
+  const gaps = (status?.interruptions ?? [])
+    .slice(0, 1)
+    .map((it) =>
+      terminal.paint(
+        'dim',
+        `last interruption: ${it.unavailableMs} ms without writes (${it.cause}), ${it.at}`,
+      ),
+    );
+  if (last === undefined) return gaps;
   if (last.lostTransactions === undefined)
-    return [terminal.paint('yellow', `acknowledged writes may be lost: ${last.cause}, ${last.at}`)];
+    return [
+      terminal.paint('yellow', `acknowledged writes may be lost: ${last.cause}, ${last.at}`),
+      ...gaps,
+    ];
   const who = last.from === undefined ? last.to : `${last.from} → ${last.to}`;
   const text = `last change of primary: ${who}, ${last.unavailableMs} ms without writes (${last.cause}), ${last.at}`;
-  return [terminal.paint('dim', text)];
+  return [terminal.paint('dim', text), ...gaps];
 }
 
 function viewOf(view: ClusterView, member: MemberStatus): MemberView | undefined {

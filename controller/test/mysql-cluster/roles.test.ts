@@ -129,7 +129,13 @@ test('only a switchover that names it moves the primary to a voter that differs'
 
 test('each further failure of the preferred voter doubles the delay', async () => {
   const world = await withSpec(prefer('demo-2'));
-  const failure = { kind: 'failover', from: 'demo-2', noticedAtMs: world.nowMs, steps: [] };
+  const failure = {
+    kind: 'failover',
+    cause: '',
+    from: 'demo-2',
+    noticedAtMs: world.nowMs,
+    steps: [],
+  };
   const failovers = [1, 2, 3].map((epoch) => ({ ...failure, epoch, to: null, openedAtMs: null }));
   reporting(world, () => ({ failovers }));
   await pass(world, 4, 5 * MINUTE);

@@ -12,7 +12,7 @@ import {
   replicationHealthy,
   stalled,
 } from './status/conditions.ts';
-import { recentFailovers } from './status/failovers.ts';
+import { interruptionsField, recentFailovers } from './status/failovers.ts';
 import { conditionsOfFindings } from './status/findings.ts';
 import { estimatedFailover, throttling } from './status/flow-control.ts';
 import { lastFailover } from './status/last-failover.ts';
@@ -90,6 +90,7 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
     ...(failover === undefined ? {} : { lastFailover: failover }),
     ...(estimate === undefined ? {} : { estimatedFailover: estimate }),
     ...(failovers === undefined ? {} : { failovers }),
+    ...interruptionsField(view, previous?.interruptions),
     ...(sites && { sites }),
     ...binlog.fields,
     ...(former && { formerSite: former }),

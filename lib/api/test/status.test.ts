@@ -196,6 +196,31 @@ describe('the status of a cluster', () => {
     assert.equal(status.primary, undefined);
   });
 
+  it('gives the time left of an election, and asks to bring back no running member', () => {
+    const during = (phase: 'revoked' | 'elected', elected: Partial<MemberReport> = {}) => {
+      const log = { ...primary().log, phase, primary: phase === 'elected' ? 'demo-1' : null };
+      const behind = (catchUpMs: number): Partial<MemberReport> => ({
+        ...{ log, state: 'fenced' },
+        backlog: { transactions: 27, catchUpMs, stalledMs: 0, applyRate: 0, receiveRate: 0 },
+      });
+      const reports = reportsOf(
+        'demo-0',
+        replica(1, { ...behind(34_000), ...elected }),
+        replica(2, behind(20_000)),
+      );
+      return statusOf({ reports });
+    };
+    assert.match(messageOf(during('revoked'), 'Available'), /Estimated time left: 20 s\./);
+    assert.match(messageOf(during('elected'), 'Available'), /Estimated time left: 34 s\./);
+    const starting = during('elected', {
+      backlog: undefined,
+      mysql: null,
+      startMs: 4_200,
+    } as object);
+    assert.match(messageOf(starting, 'Available'), /last start of its mysqld took 4 s\./);
+    assert.match(messageOf(during('revoked'), 'Redundant'), /bring back demo-0 \(/);
+  });
+
   it('reports a primary that was made read-only manually', () => {
     const { mysql } = primary();
     assert.ok(mysql !== null);

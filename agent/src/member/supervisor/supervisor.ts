@@ -55,6 +55,8 @@ export class MysqldSupervisor {
   /** How often, and for how long in total, mysqld has been paused. */
   pauses = 0;
   pausedMs = 0;
+  /** When the last pause began, in monotonic milliseconds. */
+  pausedAtMs = 0;
   /** This primary was killed or is stopping. It is reported as down before its process is gone. */
   exiting: EpochMark | null = null;
   isStopping = false;
@@ -200,6 +202,7 @@ export class MysqldSupervisor {
     server.pauseProcess();
     this.paused = { epoch, generation: server.generation };
     this.pauses += 1;
+    this.pausedAtMs = this.#ports.clock.monotonicMs();
   }
 
   recordPausedTime(totalMs: number): void {

@@ -84,6 +84,10 @@ const memberHealthSchema = Type.Object({
   cutOff: Type.Optional(Type.Union([Type.Literal('primary'), Type.Literal('all')])),
   /** While `mysqld` is `hung`: for how long, including the time that it took to detect that. */
   hungForMs: Type.Optional(count),
+  /** It is the primary, and has accepted no writes for this long. */
+  outageForMs: Type.Optional(count),
+  /** The agent is shutting down. */
+  leaving: Type.Optional(flag),
   /** Changes with the hosts of this member's accounts. Absent: they must be polled. */
   hostsRevision: Type.Optional(text),
   /** Increases while the content of its volume changes (I14). Absent until it has caught up. */

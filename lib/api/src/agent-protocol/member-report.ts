@@ -88,11 +88,20 @@ const failoverRecordSchema = Type.Object({
   noticedAtMs: amount,
   revokedAtMs: amount,
   electedAtMs: amountOrNull,
-  /** Null while the change is in progress. The outage lasted `openedAtMs - noticedAtMs`. */
+  /** Null while the change is in progress. The outage can last longer: see `outageEndMs`. */
   openedAtMs: amountOrNull,
-  steps: Type.Array(Type.Object({ name: text, atMs: amount })),
+  steps: Type.Array(Type.Object({ name: text, atMs: amount, detail: Type.Optional(text) })),
 });
 export type FailoverRecord = Infer<typeof failoverRecordSchema>;
+
+/** A period without writes that ended without an election. Times are unix milliseconds. */
+const interruptionSchema = Type.Object({
+  member: text,
+  cause: text,
+  fromMs: amount,
+  untilMs: amount,
+});
+export type Interruption = Infer<typeof interruptionSchema>;
 
 /** A sample of the state of a running mysqld. GTID sets are in text form. */
 const mysqlSchema = Type.Object({
@@ -212,6 +221,7 @@ const memberReportSchema = Type.Object({
   findings: Type.Array(findingSchema),
   /** The latest ones, oldest first. */
   failovers: Type.Array(failoverRecordSchema),
+  interruptions: Type.Optional(Type.Array(interruptionSchema)),
   /**
    * The revision that the agent read at its start. A mounted ConfigMap can be older than its pod,
    * so the pod does not show this. Absent if the agent has no such file.

@@ -1,12 +1,20 @@
 /** The failovers, restarts and backups of a period, and what ran just before a failure. */
 import { parseTimeUs } from '../restore-point.ts';
+import { latestOfEachOutage } from '../status/outages.ts';
 import type { Backup, MysqlCluster } from '../v1/index.ts';
 import { endOf, isPeriod, LAST_MOMENTS_MS, type Period, sumOfUses } from './period.ts';
 import { type MemberHistory, type TimeRange, timeOf } from './report.ts';
 
 export interface HistoryEvent {
   readonly at: string;
-  readonly kind: 'failover' | 'switchover' | 'crash' | 'start' | 'backup';
+  readonly kind:
+    | 'failover'
+    | 'switchover'
+    | 'restart'
+    | 'interruption'
+    | 'crash'
+    | 'start'
+    | 'backup';
   readonly message: string;
 }
 
@@ -24,13 +32,18 @@ export function eventsOf(
       return { atMs: it.atMs, kind: it.event, message: `mysqld on ${member} ${what}` };
     }),
   );
-  const changes = (status?.failovers ?? [])
+  const changes = latestOfEachOutage(status?.failovers ?? [])
     .filter(({ kind }) => kind !== 'bootstrap')
     .map(({ kind, from = 'none', to = 'none', cause, noticedAt }) => ({
       atMs: msOf(noticedAt),
-      kind: kind === 'failover' ? kind : ('switchover' as const),
+      kind: kind as HistoryEvent['kind'],
       message: `${from === to ? `${to} was elected again` : `The primary changed from ${from} to ${to}`}: ${cause}`,
     }));
+  const interruptions = (status?.interruptions ?? []).map(({ at, cause, unavailableMs }) => ({
+    atMs: msOf(at),
+    kind: 'interruption' as const,
+    message: `${unavailableMs} ms without writes: ${cause}`,
+  }));
   const ofBackups = backups
     .filter(({ spec }) => spec.clusterRef.name === metadata.name)
     .map(({ metadata: { name }, status: { startedAt, completedAt } = {} }) => ({
@@ -38,7 +51,7 @@ export function eventsOf(
       kind: 'backup' as const,
       message: `Backup ${name} ${completedAt === undefined ? 'started' : `ran until ${completedAt}`}`,
     }));
-  return [...ofServers, ...changes, ...ofBackups]
+  return [...ofServers, ...changes, ...interruptions, ...ofBackups]
     .filter(({ atMs }) => atMs >= sinceMs && atMs < untilMs)
     .sort((a, b) => a.atMs - b.atMs)
     .map(({ atMs, ...event }) => ({ at: timeOf(atMs), ...event }));

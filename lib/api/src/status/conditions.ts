@@ -1,3 +1,4 @@
+import { drainTimeMs } from '../agent-protocol/backlog.ts';
 import type { Finding, LogReport, MemberReport } from '../agent-protocol.ts';
 import { CONDITION_REASONS as R } from '../conditions.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
@@ -54,12 +55,15 @@ export function available(view: ClusterView): ConditionDraft {
       obstacle.reason,
       `No replica can be promoted: ${describeMembers(view, stopped)}. Restart the former primary. If it is lost, run kubectl radondb force-apply, which keeps the writes in the relay logs.`,
     );
-  if (obstacle !== null) return no(obstacle.reason, `Epoch ${log.epoch}: ${obstacle.message}`);
+  // With a quorum running, the missing promises are only late.
+  const left = obstacle === null || obstacle.reason === 'NoFenceQuorum' ? timeLeft(view, log) : '';
+  if (obstacle !== null)
+    return no(obstacle.reason, `Epoch ${log.epoch}: ${obstacle.message}${left}`);
   if (log.phase !== 'open') {
     const step = log.phase === 'revoked' ? 'choosing a primary' : `promoting ${log.primary}`;
     return no(
       R.failoverInProgress,
-      `Epoch ${log.epoch}: ${step}. Member states: ${describeMembers(view, log.voters)}.`,
+      `Epoch ${log.epoch}: ${step}.${left} Member states: ${describeMembers(view, log.voters)}.`,
     );
   }
   const primary = view.members.get(log.primary ?? '');
@@ -75,6 +79,22 @@ export function available(view: ClusterView): ConditionDraft {
     R.primaryNotServing,
     `${describeMembers(view, [log.primary ?? 'nobody'])}. A failover follows automatically if spec.ha.failover.enabled is true.`,
   );
+}
+
+/** The time that the elected member, or else the fastest voter, needs for its relay log. */
+function timeLeft({ members }: ClusterView, { phase, primary, voters }: LogReport): string {
+  const candidates = (phase === 'elected' ? [primary ?? ''] : voters).flatMap(
+    (name) => members.get(name) ?? [],
+  );
+  const times = candidates.flatMap(({ backlog, applierStopped }) =>
+    backlog && !applierStopped ? drainTimeMs(backlog) : [],
+  );
+  const seconds = (ms: number): number => Math.max(1, Math.round(ms / 1_000));
+  if (times.length > 0) return ` Estimated time left: ${seconds(Math.min(...times))} s.`;
+  const { mysql, startMs } = (phase === 'elected' && candidates[0]) || {};
+  return mysql === null && startMs
+    ? ` The last start of its mysqld took ${seconds(startMs)} s.`
+    : '';
 }
 
 function whileOpen(view: ClusterView, log: LogReport): ConditionDraft {
@@ -199,12 +219,15 @@ export function redundant(view: ClusterView): ConditionDraft {
       `A failover may not be possible: ${describeMembers(view, stopped)}. ${REPAIR}`,
     );
   const missing = voters.filter((name) => !intact.includes(name));
+  const absent = missing.filter((name) => !view.members.get(name));
+  const advice =
+    absent.length > 0 ? `bring back ${absent.join(', ')}` : `waiting for ${missing.join(', ')}`;
   return draft(
     'False',
     R.votersMissing,
     missing.length === 0
       ? 'Writes are not accepted now: see the condition Available.'
-      : `Losing another member would stop writes: bring back ${missing.join(', ')} (${describeMembers(view, missing)}).`,
+      : `Losing another member would stop writes: ${advice} (${describeMembers(view, missing)}).`,
   );
 }
 

@@ -1,7 +1,7 @@
-import type { FailoverRecord } from '../agent-protocol.ts';
-import type { FailoverStatus } from '../v1/mysql-cluster.ts';
+import type { FailoverRecord, MemberReport } from '../agent-protocol.ts';
+import type { FailoverStatus, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { rfc3339 } from './last-failover.ts';
-import { withWholeOutages } from './outages.ts';
+import { kindOf, unavailableMs, withWholeOutages } from './outages.ts';
 import { reachedIn } from './reached.ts';
 import type { ClusterView } from './view.ts';
 
@@ -18,7 +18,15 @@ export function recentFailovers(
   previous: readonly FailoverStatus[] | undefined,
 ): FailoverStatus[] | undefined {
   const reports = [...view.members.values()].filter((report) => report !== null);
-  const best = reports.toSorted((a, b) => b.raft.appliedIndex - a.raft.appliedIndex)[0];
+  // An agent of 0.6.0 applies the same log, but never learns when writes became stable.
+  const knowsGaps = (it: MemberReport): number => Number(it.interruptions !== undefined);
+  const epochOf = (it: MemberReport): number => it.failovers.at(-1)?.epoch ?? 0;
+  const best = reports.toSorted(
+    (a, b) =>
+      epochOf(b) - epochOf(a) ||
+      knowsGaps(b) - knowsGaps(a) ||
+      b.raft.appliedIndex - a.raft.appliedIndex,
+  )[0];
   if (best === undefined || best.failovers.length === 0)
     return previous === undefined ? undefined : [...previous];
   return withWholeOutages(best.failovers)
@@ -27,21 +35,40 @@ export function recentFailovers(
     .map(failoverStatus);
 }
 
+/** Newest first. They are merged, because agents of 0.6.0 pass none on. */
+export function interruptionsField(
+  view: ClusterView,
+  previous: MysqlClusterStatus['interruptions'] = [],
+): Pick<MysqlClusterStatus, 'interruptions'> {
+  const reported = [...view.members.values()]
+    .flatMap((report) => report?.interruptions ?? [])
+    .map(({ cause, fromMs, untilMs }) => ({
+      at: rfc3339(fromMs),
+      cause,
+      unavailableMs: untilMs - fromMs,
+    }));
+  const interruptions = [...reported, ...previous]
+    .sort((a, b) => b.at.localeCompare(a.at) || b.unavailableMs - a.unavailableMs)
+    .filter((it, index, all) => it.at !== all[index - 1]?.at)
+    .slice(0, MAX_LISTED_FAILOVERS);
+  return interruptions.length > 0 ? { interruptions } : {};
+}
+
 /** Converts a record of the cluster log, with step times relative to the start of the outage. */
 export function failoverStatus(record: FailoverRecord): FailoverStatus {
-  const { epoch, kind, cause, from, to, noticedAtMs, openedAtMs } = record;
+  const { epoch, cause, from, to, noticedAtMs } = record;
+  const outageMs = unavailableMs(record);
   return {
     epoch,
-    kind,
+    kind: kindOf(record),
     cause,
     noticedAt: rfc3339(noticedAtMs),
     ...(from === null ? {} : { from }),
     ...(to === null ? {} : { to }),
-    ...(openedAtMs === null
-      ? {}
-      : { unavailableMs: Math.max(0, Math.round(openedAtMs - noticedAtMs)) }),
-    steps: reachedIn(record).map(({ name, atMs }) => ({
+    ...(outageMs === null ? {} : { unavailableMs: outageMs }),
+    steps: reachedIn(record).map(({ name, atMs, detail }) => ({
       name,
+      ...(detail !== undefined && { detail }),
       afterMs: Math.max(0, tenths(atMs - noticedAtMs)),
     })),
   };

@@ -1,7 +1,6 @@
-import type { FailoverRecord } from '../agent-protocol.ts';
 import type { BootstrapStatus } from '../v1/bootstrap.ts';
 import type { LastFailover, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
-import { withWholeOutages } from './outages.ts';
+import { kindOf, unavailableMs, withWholeOutages } from './outages.ts';
 import { RESTORED_EPOCH, STORE_EMPTY } from './restore.ts';
 import type { ClusterView } from './view.ts';
 
@@ -10,14 +9,13 @@ export function lastFailover(
   view: ClusterView,
   previous: MysqlClusterStatus | undefined | null,
 ): LastFailover | undefined {
-  let best: (FailoverRecord & { to: string; openedAtMs: number }) | undefined;
-  for (const report of view.members.values()) {
-    for (const record of withWholeOutages(report?.failovers ?? [])) {
-      const { to, openedAtMs } = record;
-      if (record.kind === 'bootstrap' || to === null || openedAtMs === null) continue;
-      if (best === undefined || record.epoch > best.epoch) best = { ...record, to, openedAtMs };
-    }
-  }
+  const best = [...view.members.values()]
+    .flatMap((report) => withWholeOutages(report?.failovers ?? []))
+    .filter((it) => !['bootstrap', 'restart'].includes(kindOf(it)))
+    .flatMap(({ to, openedAtMs, ...it }) =>
+      to === null || openedAtMs === null ? [] : { ...it, to, openedAtMs },
+    )
+    .sort((a, b) => b.epoch - a.epoch || Number(unavailableMs(b)) - Number(unavailableMs(a)))[0];
   if (best === undefined) return previous?.lastFailover;
   const start = best.epoch === RESTORED_EPOCH + 1 ? describeStart(previous?.restore) : null;
   return {
@@ -25,7 +23,7 @@ export function lastFailover(
     ...(best.from === null || start !== null ? {} : { from: best.from }),
     to: best.to,
     cause: start ?? best.cause,
-    unavailableMs: Math.max(0, Math.round(best.openedAtMs - best.noticedAtMs)),
+    unavailableMs: unavailableMs(best) ?? 0,
     // An elected primary has every acknowledged write (I4). After a recovery, the loss is unknown.
     ...(best.recovered === true && start === null ? {} : { lostTransactions: 0 }),
   };

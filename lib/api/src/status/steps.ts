@@ -7,6 +7,8 @@ const STEPS: ReadonlyMap<string, string> = new Map(
     readOnly: 'old primary enabled super_read_only',
     targetHasAll: 'new primary caught up',
     standbyHasAll: 'standby site caught up',
+    stopped: 'cluster was stopped on request',
+    electionBegun: 'first election started',
     earlierEpochs: 'earlier attempts to promote a member failed',
     revoked: 'new epoch started',
     fenced: 'member blocked client writes',
@@ -21,6 +23,7 @@ const STEPS: ReadonlyMap<string, string> = new Map(
     prepared: 'new primary disabled super_read_only',
     barrier: 'new primary committed its first transaction',
     opened: 'new primary accepts clients',
+    stable: 'writes are stable',
   }),
 );
 

@@ -74,21 +74,27 @@ const memberSchema = Type.Object(
 const failoverSchema = Type.Object(
   {
     epoch: count('The epoch that this change started.'),
-    kind: Type.Enum(['bootstrap', 'failover', 'switchover'], {
+    kind: Type.Enum(['bootstrap', 'failover', 'switchover', 'restart'], {
       type: 'string',
-      description: 'Whether this was the first election, a failover or a switchover.',
+      description:
+        'Whether this was the first election, a failover, a switchover, or the start after a requested stop of the whole cluster.',
     }),
     cause: text('Why.'),
     from: Type.Optional(text('The previous primary.')),
     to: Type.Optional(text('The new primary. Omitted until one is elected.')),
     noticedAt: text('When the failure was detected or writes were blocked (RFC 3339).'),
     unavailableMs: Type.Optional(
-      count('Write outage in milliseconds. Omitted while the change is in progress.'),
+      count(
+        'Write outage in milliseconds, until writes were stable. It includes earlier epochs with the same noticedAt. Omitted while the change is in progress.',
+      ),
     ),
     steps: Type.Array(
       Type.Object(
         {
           name: text('Name of the step.'),
+          detail: Type.Optional(
+            text('For an earlier attempt: its epoch and member, and why it ended.'),
+          ),
           afterMs: Type.Number({ description: 'Milliseconds since the start of the change.' }),
         },
         { description: 'One step of the change.' },
@@ -97,6 +103,15 @@ const failoverSchema = Type.Object(
     ),
   },
   { description: 'One change of primary.' },
+);
+
+const interruptionSchema = Type.Object(
+  {
+    at: text('When writes stopped (RFC 3339).'),
+    cause: text('Why.'),
+    unavailableMs: count('Write outage in milliseconds.'),
+  },
+  { description: 'One period without writes.' },
 );
 
 const lastFailoverSchema = Type.Object(
@@ -257,6 +272,13 @@ export const mysqlClusterStatusSchema = Type.Object(
       Type.Array(failoverSchema, {
         ...listAtomic,
         description: 'The latest changes of primary with their steps, newest first.',
+      }),
+    ),
+    interruptions: Type.Optional(
+      Type.Array(interruptionSchema, {
+        ...listAtomic,
+        description:
+          'The latest periods without writes that ended without an election, newest first.',
       }),
     ),
     oomKills: Type.Optional(

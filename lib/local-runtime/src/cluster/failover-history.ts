@@ -1,5 +1,6 @@
 import { appendFile } from 'node:fs/promises';
 import { type FailoverRecord, parseFailoverRecord } from '@radondb/api';
+import { outageEndMs } from '@radondb/api/status';
 import { readText } from '@radondb/runtime/files';
 
 /** The maximum number of records that are returned. */
@@ -46,7 +47,8 @@ export async function openFailoverHistory(
 /** Each member reports its own record of an epoch. The most complete one is preferred. */
 export function isMoreComplete(record: FailoverRecord, known: FailoverRecord | undefined): boolean {
   if (known === undefined) return true;
-  return completeness(record) > completeness(known);
+  const laterMs = (outageEndMs(record) ?? 0) - (outageEndMs(known) ?? 0);
+  return (laterMs || completeness(record) - completeness(known)) > 0;
 }
 
 function completeness(record: FailoverRecord): number {

@@ -1,14 +1,20 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
 import { isTrue } from '@radondb/api';
 import type { ConditionType } from '@radondb/api/status';
-import { describeLag, describeRecoverable, needsAttention } from '@radondb/api/status';
+import {
+  describeLag,
+  describeRecoverable,
+  kindOf,
+  needsAttention,
+  unavailableMs,
+} from '@radondb/api/status';
 import type { ClusterView, MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
 import { renderHistoryFrame } from './history.ts';
 import { type Html, html } from './html.ts';
 import type { Loads } from './load-history.ts';
 import { LOCAL_SOURCE, type PageSource } from './source.ts';
-import { ms, renderTimeline, unavailableMs } from './timeline.ts';
+import { ms, renderTimeline } from './timeline.ts';
 
 /** The number of recent changes of primary that are shown. */
 const SHOWN = 12;
@@ -42,6 +48,7 @@ function renderCluster(view: ClusterView, loads: Loads, source: PageSource): Htm
     ${renderHistoryFrame(cluster)}
     ${endpoints(view, source)}
     ${failovers(view.failovers)}
+    ${interruptions(view)}
   </section>`;
 }
 
@@ -116,17 +123,31 @@ function endpoints(view: ClusterView, source: PageSource): Html {
 function failovers(records: readonly FailoverRecord[]): Html {
   const shown = records.slice(-SHOWN).reverse();
   if (shown.length === 0) return html``;
-  // All rows share one scale, except the bootstrap, which can take minutes instead of a second.
+  // All rows share one scale, except a start, which can take minutes instead of a second.
+  const isStart = (it: FailoverRecord): boolean => ['bootstrap', 'restart'].includes(kindOf(it));
   const longest = (kind: (it: FailoverRecord) => boolean): number =>
     Math.max(1, ...shown.filter(kind).map((it) => unavailableMs(it) ?? 0));
-  const scale = longest((it) => it.kind !== 'bootstrap');
+  const scale = longest((it) => !isStart(it));
   const rows = shown.map((it, index) =>
     failoverRow(it, {
-      scaleMs: it.kind === 'bootstrap' ? unavailableMs(it) || 1 : scale,
+      scaleMs: isStart(it) ? unavailableMs(it) || 1 : scale,
       isLatest: index === 0,
     }),
   );
   return html`<h4 class="timeline-title">Changes of primary</h4><ol class="timeline">${rows}</ol>`;
+}
+
+function interruptions({ cluster }: ClusterView): Html {
+  const rows = (cluster.status?.interruptions ?? []).map(
+    ({
+      at,
+      cause,
+      unavailableMs: total,
+    }) => html`<li><div class="what"><span class="cause" title="${cause}">${cause}</span>
+    <time datetime="${at}">${at.slice(0, 19).replace('T', ' ')} UTC</time><strong>${ms(total)}</strong></div></li>`,
+  );
+  if (rows.length === 0) return html``;
+  return html`<h4 class="timeline-title">Other periods without writes</h4><ol class="timeline">${rows}</ol>`;
 }
 
 function failoverRow(
@@ -138,7 +159,7 @@ function failoverRow(
   const unfinished = options.isLatest ? 'in progress' : 'superseded';
   const at = new Date(record.noticedAtMs).toISOString();
   const who = record.from === null ? `${record.to ?? '…'}` : `${record.from} → ${record.to ?? '…'}`;
-  return html`<li><div class="what"><span class="kind ${record.kind}">${record.kind}</span>
+  return html`<li><div class="what"><span class="kind ${kindOf(record)}">${kindOf(record)}</span>
     <b>${who}</b><span class="cause" title="${record.cause}">${record.cause}</span>
     <time datetime="${at}">${at.slice(0, 19).replace('T', ' ')} UTC</time>
     <span class="epoch">epoch ${record.epoch}</span>

@@ -14,16 +14,15 @@ export interface Segment {
 export function segmentsOf(record: FailoverRecord): readonly Segment[] {
   const reached = reachedIn(record).filter(({ atMs }) => atMs >= record.noticedAtMs);
   let last = record.noticedAtMs;
-  return reached.map(({ name, atMs }) => {
-    const segment = { name, fromMs: last - record.noticedAtMs, durationMs: atMs - last };
+  return reached.map(({ name, detail, atMs }) => {
+    const segment = {
+      name: detail ?? name,
+      fromMs: last - record.noticedAtMs,
+      durationMs: atMs - last,
+    };
     last = atMs;
     return segment;
   });
-}
-
-/** The duration of the outage, or null if it has not ended. */
-export function unavailableMs(record: FailoverRecord): number | null {
-  return record.openedAtMs === null ? null : Math.round(record.openedAtMs - record.noticedAtMs);
 }
 
 const COLOURS = 8;

@@ -6282,8 +6282,9 @@ spec:
                           - bootstrap
                           - failover
                           - switchover
+                          - restart
                         type: string
-                        description: Whether this was the first election, a failover or a switchover.
+                        description: Whether this was the first election, a failover, a switchover, or the start after a requested stop of the whole cluster.
                       cause:
                         type: string
                         description: Why.
@@ -6298,7 +6299,7 @@ spec:
                         description: When the failure was detected or writes were blocked (RFC 3339).
                       unavailableMs:
                         type: integer
-                        description: Write outage in milliseconds. Omitted while the change is in progress.
+                        description: Write outage in milliseconds, until writes were stable. It includes earlier epochs with the same noticedAt. Omitted while the change is in progress.
                       steps:
                         type: array
                         x-kubernetes-list-type: atomic
@@ -6313,9 +6314,33 @@ spec:
                             name:
                               type: string
                               description: Name of the step.
+                            detail:
+                              type: string
+                              description: "For an earlier attempt: its epoch and member, and why it ended."
                             afterMs:
                               type: number
                               description: Milliseconds since the start of the change.
+                interruptions:
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  description: The latest periods without writes that ended without an election, newest first.
+                  items:
+                    type: object
+                    required:
+                      - at
+                      - cause
+                      - unavailableMs
+                    description: One period without writes.
+                    properties:
+                      at:
+                        type: string
+                        description: When writes stopped (RFC 3339).
+                      cause:
+                        type: string
+                        description: Why.
+                      unavailableMs:
+                        type: integer
+                        description: Write outage in milliseconds.
                 oomKills:
                   type: array
                   x-kubernetes-list-type: atomic

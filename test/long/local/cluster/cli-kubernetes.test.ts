@@ -66,7 +66,7 @@ describe('operations on a cluster of npm start', { skip }, () => {
       assert.match(out, new RegExp(`\\+[\\d.]+ ms .* ${describeStep(step)}`));
     const [last] = JSON.parse(await demo.ok('explain', 'demo', '-o', 'json'));
     assert.equal(last.kind, 'switchover');
-    assert.equal(last.steps.at(-1).name, 'opened');
+    assert.match(last.steps.at(-1).name, /^(opened|stable)$/);
   });
 
   it('restart restarts the one member that is named, and the primary hands over first', async () => {

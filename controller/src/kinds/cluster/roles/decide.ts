@@ -1,6 +1,7 @@
 /** Whether the primary should be moved, where to and when. Pure. */
 import type { FailoverRecord } from '@radondb/api';
 import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol';
+import { kindOf } from '@radondb/api/status';
 import type { PlacementStatus } from '@radondb/api/v1';
 
 const DAY_MS = 24 * 3_600_000;
@@ -64,9 +65,9 @@ export function decidePlacement(input: PlacementInput): Placement {
 /** How often one of these members failed as the primary in the last 24 hours. */
 function failuresOf({ failovers, nowMs }: PlacementInput, members: readonly string[]): number {
   return failovers.filter(
-    ({ kind, reason, from, noticedAtMs }) =>
-      (kind === 'failover' || reason === 'SlowDisk') &&
-      members.includes(from ?? '') &&
-      nowMs - noticedAtMs < DAY_MS,
+    (it) =>
+      (kindOf(it) === 'failover' || it.reason === 'SlowDisk') &&
+      members.includes(it.from ?? '') &&
+      nowMs - it.noticedAtMs < DAY_MS,
   ).length;
 }

@@ -87,7 +87,9 @@ export function withOomCauses(status: MysqlClusterStatus): MysqlClusterStatus {
     const note = ` (${from} ran out of memory)`;
     return kind === 'failover' && isKilled && !cause.endsWith(note) ? cause + note : cause;
   };
-  const last = failovers.find(({ unavailableMs }) => unavailableMs !== undefined);
+  const last = failovers.find(
+    ({ kind, unavailableMs }) => kind !== 'restart' && unavailableMs !== undefined,
+  );
   return {
     ...status,
     failovers: failovers.map((it) => ({ ...it, cause: causeOf(it) })),
