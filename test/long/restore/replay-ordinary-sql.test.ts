@@ -6,6 +6,7 @@ import { it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
 import { writeRecord } from '@radondb/backup/backups';
 import { readPlan, withRestoredData } from '@radondb/backup/restore';
+import { LEAST_REPLAY_BYTES } from '../../../lib/backup/src/restore/replay-size.ts';
 import { openBackedUpServer } from '../../support/backed-up-server.ts';
 import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
 import { contentOf, ordinarySql } from '../../support/ordinary-sql.ts';
@@ -94,4 +95,27 @@ it('replays a GRANT from a session whose account was dropped', { skip }, async (
   const options = { place, folder, signal: NEVER, report: () => {} };
   const restored = await withRestoredData(store, plan, options, ({ session }) => read(session));
   assert.deepEqual(restored, await source.session(read));
+});
+
+it('replays large row events of narrow rows with the least memory', { skip }, async (t) => {
+  const myCnf = ['binlog_row_event_max_size=1M', 'max_allowed_packet=4M'];
+  const source = await openBackedUpServer(found.installation, { myCnf });
+  t.after(() => source.sandbox.close());
+  const { store, timeline, place } = source;
+  await source.backUp('first');
+  await source.write(
+    'CREATE TABLE shop.t (n MEDIUMINT)',
+    `INSERT INTO shop.t WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 529)
+      SELECT a.i * 530 + b.i FROM n a, n b`,
+    'UPDATE shop.t SET n = -n WHERE n % 2 = 0',
+    'DELETE FROM shop.t WHERE n <> -2',
+  );
+  await source.archive();
+  const plan = await readPlan(store, timeline, restorePointOf({}));
+  const folder = join(await source.folder(), 'data');
+  const serverMemory = async () => LEAST_REPLAY_BYTES;
+  const options = { place, folder, serverMemory, signal: NEVER, report: () => {} };
+  const read = ({ session }) => session.rows('SELECT n FROM shop.t');
+  const rows = await withRestoredData(store, plan, options, read);
+  assert.deepEqual(rows.map(({ n }) => Number(n)), [-2]);
 });

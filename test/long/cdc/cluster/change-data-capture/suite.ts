@@ -138,6 +138,23 @@ export async function describeClients(series: '8.4' | '9.7') {
       assert.ok((await replica.sql('SELECT body FROM shop.files'))[0][0] === body);
     });
 
+    it('deliver a statement whose rows fill events of 1 MiB', async () => {
+      assert.deepEqual(await sql('SELECT @@binlog_row_event_max_size size'), [{ size: 2 ** 20 }]);
+      await sql(
+        'CREATE TABLE shop.bulk (id INT PRIMARY KEY, v VARCHAR(50))',
+        `INSERT INTO shop.bulk WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 149)
+          SELECT a.i * 150 + b.i, REPEAT('x', 50) FROM n a, n b`,
+        'DELETE FROM shop.bulk WHERE id > 0',
+      );
+      await assertEqualRows();
+      for (const { changes } of [debezium, python]) {
+        const bulk = changes.filter(({ table }) => table === 'bulk');
+        assert.equal(bulk.length, 2 * 150 ** 2 - 1);
+        assert.deepEqual(replay(bulk).rowsOf('bulk'), [{ id: 0, v: 'x'.repeat(50) }]);
+      }
+      assert.deepEqual(await replica.sql('SELECT id FROM shop.bulk'), [[0]]);
+    });
+
     it('deliver XA transactions when they are prepared, and only a replica rolls them back', async () => {
       await sql('CREATE TABLE shop.xa (id INT PRIMARY KEY)');
       for (const [id, end] of ['COMMIT', 'ROLLBACK'].entries()) {
