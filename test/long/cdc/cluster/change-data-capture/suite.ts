@@ -141,16 +141,16 @@ export async function describeClients(series: '8.4' | '9.7') {
     it('deliver a statement whose rows fill events of 1 MiB', async () => {
       assert.deepEqual(await sql('SELECT @@binlog_row_event_max_size size'), [{ size: 2 ** 20 }]);
       await sql(
-        'CREATE TABLE shop.bulk (id INT PRIMARY KEY, v VARCHAR(50))',
-        `INSERT INTO shop.bulk WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 149)
-          SELECT a.i * 150 + b.i, REPEAT('x', 50) FROM n a, n b`,
+        'CREATE TABLE shop.bulk (id INT PRIMARY KEY, v VARCHAR(500))',
+        `INSERT INTO shop.bulk WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 49)
+          SELECT a.i * 50 + b.i, REPEAT('x', 500) FROM n a, n b`,
         'DELETE FROM shop.bulk WHERE id > 0',
       );
       await assertEqualRows();
       for (const { changes } of [debezium, python]) {
-        const bulk = changes.filter(({ table }) => table === 'bulk');
-        assert.equal(bulk.length, 2 * 150 ** 2 - 1);
-        assert.deepEqual(replay(bulk).rowsOf('bulk'), [{ id: 0, v: 'x'.repeat(50) }]);
+        const { first, rowsOf } = replay(changes.filter(({ table }) => table === 'bulk'));
+        assert.equal(first.length, 2 * 50 ** 2 - 1);
+        assert.deepEqual(rowsOf('bulk'), [{ id: 0, v: 'x'.repeat(500) }]);
       }
       assert.deepEqual(await replica.sql('SELECT id FROM shop.bulk'), [[0]]);
     });
