@@ -94,8 +94,8 @@ for (const limitMib of [512, 1024])
       ),
     );
     const areWaiting = async () =>
-      (await holder.query('SHOW PROCESSLIST'))[0].filter((it) => it.State === 'User lock').length ===
-      WRITERS;
+      (await holder.query('SHOW PROCESSLIST'))[0].filter((it) => it.State === 'User lock')
+        .length === WRITERS;
     await eventually('all writers wait', areWaiting, { withinMs: 300_000, everyMs: 200 });
     const held = cgroup.heldBytes();
     t.diagnostic(`${(held - before) >> 20} MiB taken, ${(limit - held) >> 20} MiB free`);

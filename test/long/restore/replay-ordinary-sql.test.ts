@@ -117,5 +117,8 @@ it('replays large row events of narrow rows with the least memory', { skip }, as
   const options = { place, folder, serverMemory, signal: NEVER, report: () => {} };
   const read = ({ session }) => session.rows('SELECT n FROM shop.t');
   const rows = await withRestoredData(store, plan, options, read);
-  assert.deepEqual(rows.map(({ n }) => Number(n)), [-2]);
+  assert.deepEqual(
+    rows.map(({ n }) => Number(n)),
+    [-2],
+  );
 });
