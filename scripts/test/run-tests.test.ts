@@ -123,6 +123,23 @@ test('a failing test, a crash, and a file without tests each fail the run', asyn
   assert.equal(code, 1);
 });
 
+test('a FileHandle that stays open fails its file, and the output says who opened it', async (t) => {
+  const opens = "import { open } from 'node:fs/promises';\ntest('opens', async () => {";
+  const root = await aRepository(t, {
+    'leaks.ts': `${opens} await open('package.json'); });`,
+    'closes.ts': `${opens} await using _ = await open('package.json'); });
+test('child processes are not checked', () => { if (/file-leaks/.test(process.execArgv)) throw 1; });`,
+  });
+  await using shared = new SharedProcess();
+  for (const run of [(it) => shared.run(it), (it) => runTestFile(it, join(root, 'logs'))]) {
+    const options = { root, timeoutMs: 120_000, signal: t.signal };
+    const leaks = await run({ ...options, file: 'leaks.ts' });
+    assert.equal(leaks.failed, 1);
+    assert.match(leaks.output, /FileHandle of package\.json was not closed\n.*leaks\.ts:3/s);
+    assert.equal((await run({ ...options, file: 'closes.ts' })).failed, 0);
+  }
+});
+
 test('a tier without files fails, and so does a filter that nothing matches', async (t) => {
   const root = await aRepository(t, { 'lib/api/test/a.test.ts': "test('one', () => {});" });
   const empty = await runIn(root, ['integration']);

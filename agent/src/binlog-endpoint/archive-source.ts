@@ -1,6 +1,6 @@
 /** Reads the binlog archive as if a server sent it. Loaded only when a consumer needs it. */
 import { randomUUID } from 'node:crypto';
-import { type FileHandle, mkdir, open, rm } from 'node:fs/promises';
+import { mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
@@ -58,7 +58,11 @@ export class ArchiveSource {
     for (const span of spans) {
       if (isEmptyGtids(intersectGtids(span.gtids, left))) continue;
       const applied = subtractGtids(span.gtids, left);
-      await using file = yield* whileWaiting(this.#download(store, span, applied), rotate);
+      await mkdir(this.#location.temporary, { recursive: true });
+      const path = join(this.#location.temporary, `binlog-endpoint-${randomUUID()}`);
+      // Opened first, because the consumer can disconnect before the download ends.
+      await using file = await open(path, 'wx+', 0o640);
+      yield* whileWaiting(this.#download(store, span, applied, path), rotate);
       yield rotate();
       const options = { start: MAGIC_BYTES, highWaterMark: BATCH_BYTES, autoClose: false };
       yield* packetsOf(file.createReadStream(options));
@@ -75,24 +79,21 @@ export class ArchiveSource {
     return { ...followArchive(has, archive), store };
   }
 
-  /** The file is already unlinked, so closing it frees its space. */
-  async #download(store: Store, span: Span, applied: GtidSet): Promise<FileHandle> {
+  /** Unlinks the file at the end, so closing it frees its space. */
+  async #download(store: Store, span: Span, applied: GtidSet, path: string): Promise<void> {
     const { temporary, reservedPercent } = this.#location;
-    await mkdir(temporary, { recursive: true });
-    const path = join(temporary, `binlog-endpoint-${randomUUID()}`);
     const full = new AbortController();
     const checkSpace = async (): Promise<void> => {
       if (isDiskAtRisk(await spaceOf(temporary, reservedPercent)))
         full.abort(new Error("the primary's volume has no room for the download"));
     };
-    await checkSpace();
     const timer = setInterval(() => void checkSpace().catch(() => {}), SPACE_MS);
     const signal = anySignal(this.#signal, full.signal);
     try {
+      await checkSpace();
       signal.throwIfAborted();
       await writeRelayFile(store, span, { path, applied, point: { kind: 'archive-end' }, signal });
       signal.throwIfAborted();
-      return await open(path);
     } finally {
       clearInterval(timer);
       await rm(path, { force: true });

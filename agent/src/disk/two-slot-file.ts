@@ -37,20 +37,14 @@ export class TwoSlotFile {
   static async create(path: string, text: string): Promise<TwoSlotFile> {
     const first = { number: 1, text };
     const temporary = `${path}.new`;
-    const file = await open(temporary, 'w', 0o600);
-    try {
+    {
+      await using file = await open(temporary, 'w', 0o600);
       await file.writeFile(Buffer.concat([encode(first), encode(first)]));
       await file.datasync();
-    } finally {
-      await file.close();
     }
     await rename(temporary, path);
-    const folder = await open(dirname(path), 'r');
-    try {
-      await folder.sync();
-    } finally {
-      await folder.close();
-    }
+    await using folder = await open(dirname(path), 'r');
+    await folder.sync();
     return new TwoSlotFile(await promisify(openDescriptor)(path, 'r+'), first);
   }
 

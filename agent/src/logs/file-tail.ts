@@ -100,6 +100,10 @@ export class FileTail {
     this.#file = null;
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
   /** The error log is copied before it is truncated, so its last lines are in the copy. */
   async #afterTruncation(file: OpenFile): Promise<Chunk | null> {
     const { current, previous } = this.#files;
@@ -128,10 +132,12 @@ export class FileTail {
   }
 
   async #open(path: string, offset: number, isInLine = false): Promise<boolean> {
-    const handle = await open(path, 'r').catch(nullIfMissing);
+    await using onFailure = new AsyncDisposableStack();
+    const handle = onFailure.use(await open(path, 'r').catch(nullIfMissing));
     if (handle === null) return false;
-    await this.#file?.handle.close();
     const { ino: inode } = await handle.stat();
+    await this.#file?.handle.close();
+    onFailure.move();
     const splitter = new LineSplitter(this.#keepsWhole);
     this.#file = { handle, inode, offset, isInLine, isUnread: true, marked: 0, splitter };
     return true;

@@ -167,7 +167,7 @@ export async function countUnread(
   const batcher = new Batcher('audit', origin);
   const accounts = new AccountLog();
   accounts.setAccounts(audited);
-  const tail = new FileTail(tableFiles(directory, 'general_log'), undefined, () => false);
+  await using tail = new FileTail(tableFiles(directory, 'general_log'), undefined, () => false);
   // One pass for each of the two files, and more for what was written meanwhile.
   for (let pass = 0; pass < 4; pass += 1) {
     await tail.mark();
@@ -177,7 +177,6 @@ export async function countUnread(
         if (account !== undefined) batcher.drop(account);
       }
   }
-  await tail.close();
   return batcher.take(0);
 }
 

@@ -88,17 +88,12 @@ export async function saveTail(
 ): Promise<string> {
   return await saveOnce(layout, { ...evidence, unacknowledged: true }, 'tail', async (folder) => {
     const name = `${path.basename(file)}.tail`;
-    const source = await open(file, 'r');
-    const target = await open(path.join(folder, name), 'wx', 0o640);
+    await using source = await open(file, 'r');
+    await using target = await open(path.join(folder, name), 'wx', 0o640);
     let bytes = 0;
-    try {
-      for await (const part of headAndTail(source, offset, await headBytes(file))) {
-        await target.writeFile(part);
-        bytes += part.length;
-      }
-    } finally {
-      await target.close();
-      await source.close();
+    for await (const part of headAndTail(source, offset, await headBytes(file))) {
+      await target.writeFile(part);
+      bytes += part.length;
     }
     const gtids = evidence.content.toString();
     return [{ file: name, bytes, gtids, cutFrom: path.basename(file), offset }];

@@ -24,14 +24,10 @@ export async function repairLogTables(dataFolder: string): Promise<void> {
 async function repair(table: string): Promise<void> {
   const metadata = await readFile(`${table}.CSM`);
   if (metadata.length === CLEAN_METADATA.length && metadata.at(-1) === 0) return;
-  const rows = await open(`${table}.CSV`, 'r+');
-  try {
-    const { size } = await rows.stat();
-    const { buffer } = await rows.read(Buffer.alloc(1), 0, 1, Math.max(0, size - 1));
-    // A power loss can leave an incomplete row, which would corrupt the next one.
-    if (buffer.toString() !== '\n') await rows.truncate();
-  } finally {
-    await rows.close();
-  }
+  await using rows = await open(`${table}.CSV`, 'r+');
+  const { size } = await rows.stat();
+  const { buffer } = await rows.read(Buffer.alloc(1), 0, 1, Math.max(0, size - 1));
+  // A power loss can leave an incomplete row, which would corrupt the next one.
+  if (buffer.toString() !== '\n') await rows.truncate();
   await writeFile(`${table}.CSM`, CLEAN_METADATA, { flag: 'r+' });
 }

@@ -94,14 +94,10 @@ async function xaChanges(binlog: string): Promise<readonly XaChange[]> {
     if (transaction.kind === 'payload' || transaction.xa !== null) found.push(transaction);
   });
   const changes: XaChange[] = [];
-  const handle = await open(binlog, 'r');
-  try {
-    for (const transaction of found) {
-      const change = transaction.xa ?? (await xaInPayload(handle, transaction));
-      if (change !== null) changes.push(change);
-    }
-  } finally {
-    await handle.close();
+  await using handle = await open(binlog, 'r');
+  for (const transaction of found) {
+    const change = transaction.xa ?? (await xaInPayload(handle, transaction));
+    if (change !== null) changes.push(change);
   }
   return changes;
 }

@@ -53,13 +53,8 @@ export class RelayOutlook {
   /** False at the end of the file, and where it cannot be understood. */
   async #read(): Promise<boolean> {
     const { file, offset } = this.#cursor;
-    const handle = await open(path.join(this.#folder, file));
-    let bytesRead: number;
-    try {
-      ({ bytesRead } = await handle.read(this.#buffer, 0, READ.bytes, offset));
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(path.join(this.#folder, file));
+    const { bytesRead } = await handle.read(this.#buffer, 0, READ.bytes, offset);
     const { found, next } = findLongTransactions(this.#buffer.subarray(0, bytesRead));
     if (next === null || next === 0) return false;
     // After a reconnection, a transaction that was received in part is in the log twice.

@@ -84,10 +84,6 @@ async function newestIn(folder: string): Promise<{ file: string; size: number } 
 }
 
 async function writeBack(file: string): Promise<void> {
-  const handle = await open(file, 'r');
-  try {
-    await handle.datasync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r');
+  await handle.datasync();
 }

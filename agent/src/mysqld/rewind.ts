@@ -202,13 +202,9 @@ async function sizeOf(file: string): Promise<number | null> {
 }
 
 async function truncateDurably(file: string, size: number): Promise<void> {
-  const handle = await open(file, 'r+');
-  try {
-    await handle.truncate(size);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r+');
+  await handle.truncate(size);
+  await handle.sync();
   await syncFolder(path.dirname(file));
 }
 

@@ -22,20 +22,16 @@ export class LogFile {
 
   /** The whole lines that are there since the last call; empty when the file is not there. */
   async readNew(): Promise<readonly LogEntry[]> {
-    const file = await open(this.#path, 'r').catch(() => null);
+    await using file = await open(this.#path, 'r').catch(() => null);
     if (file === null) return [];
-    try {
-      const { size, ino } = await file.stat();
-      // Moved aside and begun anew.
-      if (ino !== this.#inode || size < (this.#offset ?? 0)) this.#restart(ino, size);
-      const from = this.#offset ?? 0;
-      const buffer = Buffer.alloc(Math.max(0, size - from));
-      const { bytesRead } = await file.read(buffer, 0, buffer.length, from);
-      this.#offset = from + bytesRead;
-      return this.#lines.push(buffer.toString('utf8', 0, bytesRead));
-    } finally {
-      await file.close();
-    }
+    const { size, ino } = await file.stat();
+    // Moved aside and begun anew.
+    if (ino !== this.#inode || size < (this.#offset ?? 0)) this.#restart(ino, size);
+    const from = this.#offset ?? 0;
+    const buffer = Buffer.alloc(Math.max(0, size - from));
+    const { bytesRead } = await file.read(buffer, 0, buffer.length, from);
+    this.#offset = from + bytesRead;
+    return this.#lines.push(buffer.toString('utf8', 0, bytesRead));
   }
 
   #restart(inode: number, size: number): void {

@@ -16,7 +16,7 @@ export async function writeArchive(
   const archive = pack();
   for (const file of files) archive.entry({ name: `${folder}/${file.path}` }, file.text);
   archive.finalize();
-  const out = await open(path, 'wx', 0o600).catch((error: unknown) => {
+  await using out = await open(path, 'wx', 0o600).catch((error: unknown) => {
     const code = codeOf(error);
     if (code === 'EEXIST')
       throw new UsageError(`${path} exists: choose another file with --file`, { cause: error });

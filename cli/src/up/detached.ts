@@ -79,21 +79,17 @@ async function spawnDaemon(
   layout: BoxLayout,
   args: readonly string[],
 ): Promise<ChildProcess> {
-  const log = await open(layout.boxLog, 'a', 0o600);
-  try {
-    const main = fileURLToPath(new URL('../main.ts', import.meta.url));
-    // An installed package cannot run without the flags that bin/launch.sh passes.
-    const flags = process.execArgv.filter((it) => /^--(require|disable-warning)=/.test(it));
-    return spawn(process.execPath, ['--conditions=@radondb/source', ...flags, main, ...args], {
-      // Its own session: it outlives this terminal, and holds no folder of it.
-      detached: true,
-      cwd: '/',
-      env: context.env,
-      stdio: ['ignore', log.fd, log.fd, 'ipc'],
-    });
-  } finally {
-    await log.close();
-  }
+  await using log = await open(layout.boxLog, 'a', 0o600);
+  const main = fileURLToPath(new URL('../main.ts', import.meta.url));
+  // An installed package cannot run without the flags that bin/launch.sh passes.
+  const flags = process.execArgv.filter((it) => /^--(require|disable-warning)=/.test(it));
+  return spawn(process.execPath, ['--conditions=@radondb/source', ...flags, main, ...args], {
+    // Its own session: it outlives this terminal, and holds no folder of it.
+    detached: true,
+    cwd: '/',
+    env: context.env,
+    stdio: ['ignore', log.fd, log.fd, 'ipc'],
+  });
 }
 
 async function waitForReady(child: ChildProcess, options: DetachOptions): Promise<Outcome> {

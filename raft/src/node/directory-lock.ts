@@ -44,29 +44,25 @@ function isListening(at: string): Promise<boolean> {
  * @throws FileLogError `RAFT_LOG_IN_USE` if it is already locked
  */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
-  const handle = await open(directory, 'r');
+  await using handle = await open(directory, 'r');
   // Socket paths are limited to about 100 bytes. The path through the descriptor is always short.
   const base = process.platform === 'linux' ? `/proc/self/fd/${handle.fd}` : directory;
   const own = `${NAME}.${randomUUID()}`;
+  const server = await listen(`${base}/${own}`);
   try {
-    const server = await listen(`${base}/${own}`);
-    try {
-      await claim(directory, base, own);
-    } catch (error) {
-      await closeServer(server);
-      throw error;
-    } finally {
-      await rm(path.join(directory, own), { force: true });
-    }
-    return {
-      release: async () => {
-        await rm(path.join(directory, NAME), { force: true });
-        await closeServer(server);
-      },
-    };
+    await claim(directory, base, own);
+  } catch (error) {
+    await closeServer(server);
+    throw error;
   } finally {
-    await handle.close();
+    await rm(path.join(directory, own), { force: true });
   }
+  return {
+    release: async () => {
+      await rm(path.join(directory, NAME), { force: true });
+      await closeServer(server);
+    },
+  };
 }
 
 function closeServer(server: net.Server): Promise<void> {

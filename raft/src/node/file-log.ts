@@ -87,15 +87,21 @@ export class FileLog implements LogStore {
     await mkdir(directory, { recursive: true });
     await syncDirectory(path.dirname(path.resolve(directory)));
     const lock = await lockDirectory(directory);
+    const onFailure: Closers = [() => lock.release()];
     try {
-      return await FileLog.#openLocked(options, lock);
+      return await FileLog.#openLocked(options, lock, onFailure);
     } catch (error) {
-      await lock.release();
+      // The first error is the cause.
+      for (const close of onFailure.toReversed()) await close().catch(() => {});
       throw error;
     }
   }
 
-  static async #openLocked(options: FileLogOptions, lock: DirectoryLock): Promise<FileLog> {
+  static async #openLocked(
+    options: FileLogOptions,
+    lock: DirectoryLock,
+    onFailure: Closers,
+  ): Promise<FileLog> {
     const { directory } = options;
     const mark = await readWatermark(path.join(directory, WATERMARK_NAME));
     const sequence = (await listSegments(directory)).at(-1);
@@ -105,7 +111,7 @@ export class FileLog implements LogStore {
         const message = `${file} is missing, but it was written to`;
         throw new FileLogError('RAFT_LOG_CORRUPT', message, { file, offset: 0 });
       }
-      return FileLog.#create(options, lock);
+      return FileLog.#create(options, lock, onFailure);
     }
     const file = path.join(directory, segmentName(sequence));
     const durable = mark?.segment === sequence ? mark.offset : 0;
@@ -117,16 +123,18 @@ export class FileLog implements LogStore {
     // Rewrite a segment of an older format in the current format.
     const segment =
       reopened ?? (await Segment.create(directory, sequence + 1, recordsOf(identity, state)));
-    const watermark = await WatermarkFile.open(path.join(directory, WATERMARK_NAME));
-    watermark.advance({ segment: segment.sequence, offset: segment.offset });
-    await watermark.settle();
+    const watermark = await openWatermark(directory, segment, onFailure);
     if (reopened === null) {
       await removeStale(directory, { sequence: segment.sequence, snapshot: state.snapshot });
     }
     return new FileLog(options, { identity, state, segment, watermark, lock });
   }
 
-  static async #create(options: FileLogOptions, lock: DirectoryLock): Promise<FileLog> {
+  static async #create(
+    options: FileLogOptions,
+    lock: DirectoryLock,
+    onFailure: Closers,
+  ): Promise<FileLog> {
     const { directory, clusterId, nodeId } = options;
     const identity: LogIdentity = { clusterId, nodeId, incarnation: randomUUID() };
     const state: LogState = {
@@ -136,9 +144,7 @@ export class FileLog implements LogStore {
       peers: {},
     };
     const segment = await Segment.create(directory, 1, [{ kind: 'identity', identity }]);
-    const watermark = await WatermarkFile.open(path.join(directory, WATERMARK_NAME));
-    watermark.advance({ segment: 1, offset: segment.offset });
-    await watermark.settle();
+    const watermark = await openWatermark(directory, segment, onFailure);
     await syncDirectory(directory);
     return new FileLog(options, { identity, state, segment, watermark, lock });
   }
@@ -211,8 +217,7 @@ export class FileLog implements LogStore {
     // From here the new segment is the log, whatever happens to the old files.
     this.#segment = next;
     this.#watermark.advance({ segment: next.sequence, offset: next.offset });
-    await this.#watermark.settle();
-    await old.close();
+    await this.#watermark.settle().finally(() => old.close());
     await spareSegment(this.#directory, old.sequence);
     await removeStale(this.#directory, { sequence: next.sequence, snapshot, spare: true });
   }
@@ -222,12 +227,28 @@ export class FileLog implements LogStore {
     this.#closed = true;
     try {
       // After a failed write, the state on disk is unknown, so do not advance the watermark.
-      await this.#watermark.close({ durably: this.#failure === null });
-      await this.#segment.close();
+      const durably = this.#failure === null;
+      await this.#watermark.close({ durably }).finally(() => this.#segment.close());
     } finally {
       await this.#lock.release();
     }
   }
+}
+
+type Closers = (() => Promise<void>)[];
+
+/** Durably marks the end of the segment. `onFailure` closes both files. */
+async function openWatermark(
+  directory: string,
+  segment: Segment,
+  onFailure: Closers,
+): Promise<WatermarkFile> {
+  onFailure.push(() => segment.close());
+  const watermark = await WatermarkFile.open(path.join(directory, WATERMARK_NAME));
+  onFailure.push(() => watermark.close({ durably: false }));
+  watermark.advance({ segment: segment.sequence, offset: segment.offset });
+  await watermark.settle();
+  return watermark;
 }
 
 /** Converts the complete state to the initial records of a segment. */

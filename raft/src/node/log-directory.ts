@@ -27,23 +27,17 @@ export function snapshotName(at: SnapshotReference): string {
 
 /** Makes names (created, renamed, removed) durable: an fsync of the file alone does not. */
 export async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(directory, 'r');
+  await handle.sync();
 }
 
 /** Writes a file atomically, and resolves once it is durable. */
 export async function writeFileAtomically(file: string, bytes: Uint8Array): Promise<void> {
   const temporary = `${file}.tmp`;
-  const handle = await open(temporary, 'w');
-  try {
+  {
+    await using handle = await open(temporary, 'w');
     await handle.writeFile(bytes);
     await handle.sync();
-  } finally {
-    await handle.close();
   }
   await rename(temporary, file);
   await syncDirectory(path.dirname(file));
@@ -56,14 +50,12 @@ export async function writeFileAtomically(file: string, bytes: Uint8Array): Prom
  */
 export async function writeOverSpare(file: string, bytes: Uint8Array): Promise<number> {
   const spare = path.join(path.dirname(file), SPARE_NAME);
-  const handle = await open(spare, constants.O_RDWR | constants.O_CREAT);
   let length: number;
-  try {
+  {
+    await using handle = await open(spare, constants.O_RDWR | constants.O_CREAT);
     await handle.writeFile(bytes);
     await handle.sync();
     length = (await handle.stat()).size;
-  } finally {
-    await handle.close();
   }
   await rename(spare, file);
   await syncDirectory(path.dirname(file));

@@ -9,6 +9,7 @@ import { spec } from 'node:test/reporters';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import reportEvents from './event-reporter.ts';
+import { reportFileLeaks } from './file-leaks.ts';
 import './seed-properties.ts';
 
 export type SharedProcessRequest = { readonly file: string; readonly records: string };
@@ -50,6 +51,7 @@ for (let request = nextRequest(); request !== null; request = nextRequest()) {
   // The last file ended in `beforeExit`, which is emitted again only after a turn of the event loop.
   await setImmediate();
   await runFile(request);
+  reportFileLeaks();
   if (process.exitCode || surroundings() !== atStart) break;
   writeSync(CHANNEL, '\n');
 }

@@ -41,6 +41,7 @@ const REPORTER = fileURLToPath(new URL('event-reporter.ts', import.meta.url));
 export async function runTestFile(options: TestProcessOptions, logs: string): Promise<FileResult> {
   const result = await countTests(options, (records) => {
     const args = [
+      `--import=${import.meta.resolve('./file-leaks.ts')}`,
       '--test-reporter=spec',
       '--test-reporter-destination=stdout',
       `--test-reporter=${REPORTER}`,

@@ -175,13 +175,8 @@ export class BinlogCursor {
 
   /** The file is not kept open, so that a purge frees its space. False at its end. */
   async #readOn(): Promise<boolean> {
-    const handle = await open(this.#file, 'r');
-    let bytesRead: number;
-    try {
-      ({ bytesRead } = await handle.read(this.#buffer, 0, CHUNK_BYTES, this.#readBytes));
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(this.#file, 'r');
+    const { bytesRead } = await handle.read(this.#buffer, 0, CHUNK_BYTES, this.#readBytes);
     this.#readBytes += bytesRead;
     this.#queue = this.#scanner.push(this.#buffer.subarray(0, bytesRead));
     this.#taken = 0;

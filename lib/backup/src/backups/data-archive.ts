@@ -142,19 +142,14 @@ async function unpackEntry(header: Header, content: Chunks, folder: string): Pro
   await mkdir(type === 'directory' ? path : dirname(path), { recursive: true, mode: 0o750 });
   if (type === 'directory') return;
   const isSparse = (header.pax as typeof SPARSE | null)?.comment === SPARSE.comment;
-  const file = await open(path, 'wx', 0o640);
-  try {
-    let position = 0;
-    for await (const chunk of content) {
-      const ranges = isSparse ? rangesWithData(chunk, position) : [[0, chunk.length] as const];
-      for (const [from, to] of ranges)
-        await writeAt(file, chunk.subarray(from, to), position + from);
-      position += chunk.length;
-    }
-    if (isSparse) await file.truncate(position);
-  } finally {
-    await file.close();
+  await using file = await open(path, 'wx', 0o640);
+  let position = 0;
+  for await (const chunk of content) {
+    const ranges = isSparse ? rangesWithData(chunk, position) : [[0, chunk.length] as const];
+    for (const [from, to] of ranges) await writeAt(file, chunk.subarray(from, to), position + from);
+    position += chunk.length;
   }
+  if (isSparse) await file.truncate(position);
 }
 
 /**

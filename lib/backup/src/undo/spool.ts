@@ -28,8 +28,10 @@ export class Spool<Item> implements AsyncDisposable {
     requireRoom: (bytes: number) => Promise<void>,
   ): Promise<Spool<Item>> {
     const path = join(folder, `undo-${randomUUID()}`);
-    const file = await open(path, 'ax+', 0o600);
+    await using onFailure = new AsyncDisposableStack();
+    const file = onFailure.use(await open(path, 'ax+', 0o600));
     await rm(path);
+    onFailure.move();
     return new Spool(file, requireRoom);
   }
 

@@ -66,6 +66,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   const tokens = new Tokens(await openTokenKey(join(dataDir, 'token.key')));
   const { journal, content } = await Journal.open(join(dataDir, 'objects'));
   const store = new Store(journal, content, options.store);
+  await using started = new AsyncDisposableStack();
+  started.defer(() => store.close());
   const { serviceNetwork = '127.96.0' } = options;
   const api: Api = { store, registry: new Registry(), now, serviceNetwork };
   await makeInitialNamespaces(api);
@@ -74,7 +76,10 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   const crds = new CrdController(api, failed);
   const collector = new GarbageCollector(api, failed);
   const namespaces = new NamespaceController(api, failed);
-  const stopExpiry = expireEvents(api, failed);
+  started.defer(async () => {
+    await Promise.all([crds.close(), collector.close(), namespaces.close()]);
+  });
+  started.defer(expireEvents(api, failed));
   const closing = new AbortController();
   const app = createApp({ api, tokens, log, signal: closing.signal });
   const [key, cert] = await Promise.all([readFile(tls.keyFile), readFile(tls.certFile)]);
@@ -82,20 +87,21 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   // Exceed the clients' idle timeout, or the server could close a connection as it is reused.
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   const url = await listen(server, port);
+  started.defer(() => {
+    closing.abort();
+    server.close();
+    server.closeAllConnections();
+  });
   const token = tokens.issue(ADMINISTRATOR);
   const kubeconfigPath = join(dataDir, 'kubeconfig');
   await writeFileAtomic(kubeconfigPath, kubeconfig({ url, caPem, token }), { mode: 0o600 });
   log.info({ url }, 'API server started');
 
+  const running = started.move();
   let closed: Promise<void> | null = null;
   const close = async () => {
     options.signal.removeEventListener('abort', onAbort);
-    closing.abort();
-    stopExpiry();
-    server.close();
-    server.closeAllConnections();
-    await Promise.all([crds.close(), collector.close(), namespaces.close()]);
-    await store.close();
+    await running.disposeAsync();
     log.info({ url }, 'API server stopped');
   };
   const onAbort = () => {

@@ -39,39 +39,35 @@ export async function startProcess(parts: {
   const words = [parts.file, ...parts.args];
   if (setpriv !== undefined) words.unshift(setpriv, '--pdeathsig', 'KILL', '--');
   const [file = '', ...args] = words;
-  const log = await open(logFile, 'a', 0o600);
-  try {
-    const child = spawn(file, args, { detached: true, stdio: ['ignore', log.fd, log.fd] });
-    const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-    await once(child, 'spawn');
-    const isRunning = () => child.exitCode === null && child.signalCode === null;
-    return {
-      name,
-      ended: exited,
-      pid: child.pid ?? 0,
-      end: async (signal, graceMs = 0) => {
-        if (!isRunning()) return;
-        child.kill(signal);
-        const kill = setTimeout(() => child.kill('SIGKILL'), graceMs);
-        await exited;
-        clearTimeout(kill);
-      },
-      waitUntil: async (isReady, deadlineMs, signal) => {
-        const deadline = performance.now() + deadlineMs;
-        while (!(await isReady())) {
-          signal.throwIfAborted();
-          const isLate = performance.now() > deadline;
-          if (!isRunning() || isLate) {
-            const what = isLate ? `is not ready after ${deadlineMs} ms` : 'has ended';
-            throw new Error(`${name} ${what}; the end of its log:\n${await lastLines(logFile)}`);
-          }
-          await sleep(POLL_MS, undefined, { signal });
+  await using log = await open(logFile, 'a', 0o600);
+  const child = spawn(file, args, { detached: true, stdio: ['ignore', log.fd, log.fd] });
+  const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
+  await once(child, 'spawn');
+  const isRunning = () => child.exitCode === null && child.signalCode === null;
+  return {
+    name,
+    ended: exited,
+    pid: child.pid ?? 0,
+    end: async (signal, graceMs = 0) => {
+      if (!isRunning()) return;
+      child.kill(signal);
+      const kill = setTimeout(() => child.kill('SIGKILL'), graceMs);
+      await exited;
+      clearTimeout(kill);
+    },
+    waitUntil: async (isReady, deadlineMs, signal) => {
+      const deadline = performance.now() + deadlineMs;
+      while (!(await isReady())) {
+        signal.throwIfAborted();
+        const isLate = performance.now() > deadline;
+        if (!isRunning() || isLate) {
+          const what = isLate ? `is not ready after ${deadlineMs} ms` : 'has ended';
+          throw new Error(`${name} ${what}; the end of its log:\n${await lastLines(logFile)}`);
         }
-      },
-    };
-  } finally {
-    await log.close();
-  }
+        await sleep(POLL_MS, undefined, { signal });
+      }
+    },
+  };
 }
 
 async function lastLines(file: string): Promise<string> {

@@ -36,16 +36,12 @@ export async function rotateAgentLog(path: string): Promise<void> {
 
 /** Up to `count` non-empty lines from the end of a file. A missing file has none. */
 export async function lastLines(path: string, count: number): Promise<readonly string[]> {
-  const file = await open(path, 'r').catch(() => null);
+  await using file = await open(path, 'r').catch(() => null);
   if (file === null) return [];
-  try {
-    const { size } = await file.stat();
-    const length = Math.min(size, 64 * 1024);
-    const buffer = Buffer.alloc(length);
-    await file.read(buffer, 0, length, size - length);
-    const lines = buffer.toString('utf8').split('\n');
-    return lines.filter((line) => line.trim() !== '').slice(-count);
-  } finally {
-    await file.close();
-  }
+  const { size } = await file.stat();
+  const length = Math.min(size, 64 * 1024);
+  const buffer = Buffer.alloc(length);
+  await file.read(buffer, 0, length, size - length);
+  const lines = buffer.toString('utf8').split('\n');
+  return lines.filter((line) => line.trim() !== '').slice(-count);
 }

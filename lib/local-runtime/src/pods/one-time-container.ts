@@ -54,30 +54,25 @@ export class OneTimeContainer {
     const { process, folder, logFile, setpriv } = this.#options;
     const before = setpriv === null ? [] : [setpriv, '--pdeathsig', 'KILL'];
     const [file = '', ...args] = [...before, process.file, ...process.args];
-    const log = await openAgentLog(logFile);
-    try {
-      if (this.#isStopped) throw new Error('the pod was stopped before it started');
-      const child = spawn(file, args, {
-        cwd: folder,
-        env: process.env,
-        detached: true,
-        stdio: ['ignore', log.fd, log.fd],
-      });
-      this.#child = child;
-      if (child.pid !== undefined) {
-        setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
-        this.#set({ phase: 'running', pid: child.pid, since: new Date().toISOString() });
-      }
-      const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
-      const exitCode = code ?? 128 + constants.signals[signal];
-      const written =
-        process.messageFile === undefined ? null : await readText(process.messageFile);
-      // As with terminationMessagePolicy: FallbackToLogsOnError.
-      const message = written || (exitCode !== 0 ? (await lastLines(logFile, 5)).join('\n') : '');
-      return { exitCode, message: message.slice(-MESSAGE_BYTES) };
-    } finally {
-      await log.close();
+    await using log = await openAgentLog(logFile);
+    if (this.#isStopped) throw new Error('the pod was stopped before it started');
+    const child = spawn(file, args, {
+      cwd: folder,
+      env: process.env,
+      detached: true,
+      stdio: ['ignore', log.fd, log.fd],
+    });
+    this.#child = child;
+    if (child.pid !== undefined) {
+      setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+      this.#set({ phase: 'running', pid: child.pid, since: new Date().toISOString() });
     }
+    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
+    const exitCode = code ?? 128 + constants.signals[signal];
+    const written = process.messageFile === undefined ? null : await readText(process.messageFile);
+    // As with terminationMessagePolicy: FallbackToLogsOnError.
+    const message = written || (exitCode !== 0 ? (await lastLines(logFile, 5)).join('\n') : '');
+    return { exitCode, message: message.slice(-MESSAGE_BYTES) };
   }
 
   #set(state: ContainerState): void {

@@ -95,22 +95,17 @@ class FileTail {
   }
 
   async readAppended(): Promise<void> {
-    const handle = await open(this.#path, 'r');
-    try {
-      const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-      for (;;) {
-        const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, this.#position);
-        if (bytesRead === 0) return;
-        this.#position += bytesRead;
-        for (const event of this.#reader.push(buffer.subarray(0, bytesRead))) {
-          if (event.type === EVENT_TYPE.PREVIOUS_GTIDS)
-            this.#previous = decodePreviousGtids(event.body);
-          for (const { gtid } of this.#tracker.accept(event))
-            if (gtid !== null) this.#own.add(gtid);
-        }
+    await using handle = await open(this.#path, 'r');
+    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+    for (;;) {
+      const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, this.#position);
+      if (bytesRead === 0) return;
+      this.#position += bytesRead;
+      for (const event of this.#reader.push(buffer.subarray(0, bytesRead))) {
+        if (event.type === EVENT_TYPE.PREVIOUS_GTIDS)
+          this.#previous = decodePreviousGtids(event.body);
+        for (const { gtid } of this.#tracker.accept(event)) if (gtid !== null) this.#own.add(gtid);
       }
-    } finally {
-      await handle.close();
     }
   }
 

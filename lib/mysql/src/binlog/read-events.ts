@@ -11,18 +11,14 @@ export async function readEvents(
   file: string,
   visit: (event: BinlogEvent) => boolean,
 ): Promise<FileEnd | null> {
-  const handle = await open(file, 'r');
-  try {
-    const reader = new BinlogEventReader(file);
-    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-    for (;;) {
-      const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, null);
-      if (bytesRead === 0) return reader.end();
-      for (const event of reader.push(buffer.subarray(0, bytesRead))) {
-        if (!visit(event)) return null;
-      }
+  await using handle = await open(file, 'r');
+  const reader = new BinlogEventReader(file);
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  for (;;) {
+    const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, null);
+    if (bytesRead === 0) return reader.end();
+    for (const event of reader.push(buffer.subarray(0, bytesRead))) {
+      if (!visit(event)) return null;
     }
-  } finally {
-    await handle.close();
   }
 }

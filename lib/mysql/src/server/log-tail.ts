@@ -44,12 +44,8 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
  * The log's current size, which is where the lines of the next start begin. Creates a missing log.
  */
 export async function logSize(file: string): Promise<number> {
-  const handle = await open(file, 'a');
-  try {
-    return (await handle.stat()).size;
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'a');
+  return (await handle.stat()).size;
 }
 
 /**
@@ -59,21 +55,17 @@ export async function readLogTail(
   file: string,
   from: number,
 ): Promise<{ readonly lines: readonly string[]; readonly hint: string | null }> {
-  const handle = await open(file, 'r');
-  try {
-    const { size } = await handle.stat();
-    const start = Math.max(from, size - TAIL_BYTES);
-    const buffer = Buffer.alloc(Math.max(0, size - start));
-    await handle.read(buffer, 0, buffer.length, start);
-    const all = buffer
-      .toString('utf8')
-      .split('\n')
-      .filter((line) => line.trim() !== '');
-    const errors = all.filter((line) => line.includes('[ERROR]'));
-    const lines = (errors.length > 0 ? errors : all).slice(-TAIL_LINES);
-    const text = (errors.length > 0 ? errors : all).join('\n');
-    return { lines, hint: HINTS.find(([pattern]) => pattern.test(text))?.[1] ?? null };
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r');
+  const { size } = await handle.stat();
+  const start = Math.max(from, size - TAIL_BYTES);
+  const buffer = Buffer.alloc(Math.max(0, size - start));
+  await handle.read(buffer, 0, buffer.length, start);
+  const all = buffer
+    .toString('utf8')
+    .split('\n')
+    .filter((line) => line.trim() !== '');
+  const errors = all.filter((line) => line.includes('[ERROR]'));
+  const lines = (errors.length > 0 ? errors : all).slice(-TAIL_LINES);
+  const text = (errors.length > 0 ? errors : all).join('\n');
+  return { lines, hint: HINTS.find(([pattern]) => pattern.test(text))?.[1] ?? null };
 }

@@ -64,24 +64,20 @@ export async function spawnMysqld(
   const isSimulated = lacksNativeAio() || args.includes('--initialize-insecure');
   const own = [...command.args, ...args, ...(isSimulated ? [SIMULATED_AIO] : [])];
   const isGuarded = config.memoryGuard === true && config.memoryLimitBytes !== undefined;
-  const log = await open(logFile, 'a', 0o640);
-  try {
-    const options: SpawnOptions = {
-      detached: true,
-      stdio: ['ignore', log.fd, log.fd],
-      cwd: config.directory,
-      env: { ...(isGuarded && RETURN_FREED_MEMORY), ...process.env, ...config.env },
-    };
-    const child =
-      setpriv === null
-        ? spawn(command.file, own, options)
-        : spawn(setpriv, ['--pdeathsig', 'KILL', command.file, ...own], options);
-    // Do this before mysqld creates its threads, which inherit the niceness.
-    if (child.pid !== undefined) yieldToAgent(child.pid);
-    return await watch(child);
-  } finally {
-    await log.close();
-  }
+  await using log = await open(logFile, 'a', 0o640);
+  const options: SpawnOptions = {
+    detached: true,
+    stdio: ['ignore', log.fd, log.fd],
+    cwd: config.directory,
+    env: { ...(isGuarded && RETURN_FREED_MEMORY), ...process.env, ...config.env },
+  };
+  const child =
+    setpriv === null
+      ? spawn(command.file, own, options)
+      : spawn(setpriv, ['--pdeathsig', 'KILL', command.file, ...own], options);
+  // Do this before mysqld creates its threads, which inherit the niceness.
+  if (child.pid !== undefined) yieldToAgent(child.pid);
+  return await watch(child);
 }
 
 async function watch(child: ChildProcess): Promise<MysqldProcess> {

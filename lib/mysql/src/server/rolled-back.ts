@@ -26,15 +26,11 @@ export function rolledBackIn(line: string): RolledBack {
  */
 export async function rolledBackSince(logFile: string, from: number): Promise<RolledBack> {
   let most: RolledBack = { internal: 0, xa: 0 };
-  const handle = await open(logFile, 'r');
-  try {
-    const lines = handle.readLines({ start: from, highWaterMark: READ_BYTES });
-    for await (const line of lines) {
-      const { internal, xa } = rolledBackIn(line);
-      most = { internal: Math.max(most.internal, internal), xa: Math.max(most.xa, xa) };
-    }
-  } finally {
-    await handle.close();
+  await using handle = await open(logFile, 'r');
+  const lines = handle.readLines({ start: from, highWaterMark: READ_BYTES });
+  for await (const line of lines) {
+    const { internal, xa } = rolledBackIn(line);
+    most = { internal: Math.max(most.internal, internal), xa: Math.max(most.xa, xa) };
   }
   return most;
 }

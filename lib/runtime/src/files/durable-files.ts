@@ -4,12 +4,8 @@ import { nullIfMissing, readText } from './missing.ts';
 
 /** Makes a folder's entries durable. */
 export async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(folder, 'r');
+  await handle.sync();
 }
 
 /** Replaces a small JSON file; after a crash it is the old or the new one, whole. */

@@ -1,5 +1,5 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rm, truncate } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { DataRefusedError } from '@radondb/runtime/command';
 import { nullIfMissing, syncFolder } from '@radondb/runtime/files';
 import { writeFileAtomic } from '../../files/write-file-atomic.ts';
@@ -44,9 +44,7 @@ export class Journal {
       }
     }
     const path = join(folder, names.at(-1) ?? nameAfter(0));
-    const file = await open(path, 'a', 0o600);
-    const { size } = await file.stat();
-    await syncFolder(folder);
+    const { file, size } = await openForAppending(path);
     const records = [...state.values()].filter((one) => one.key !== '');
     return { journal: new Journal(folder, file, size), content: { revision, records } };
   }
@@ -76,9 +74,8 @@ export class Journal {
     );
     const former = await journalNames(this.#folder);
     const name = nameAfter(revision);
-    const file = await open(join(this.#folder, name), 'a', 0o600);
-    await syncFolder(this.#folder);
-    await this.#file.close();
+    const { file } = await openForAppending(join(this.#folder, name));
+    await using _previous = this.#file;
     this.#file = file;
     this.#size = 0;
     for (const old of former) if (old !== name) await rm(join(this.#folder, old));
@@ -87,6 +84,15 @@ export class Journal {
   async close(): Promise<void> {
     await this.#file.close();
   }
+}
+
+async function openForAppending(path: string): Promise<{ file: FileHandle; size: number }> {
+  await using onFailure = new AsyncDisposableStack();
+  const file = onFailure.use(await open(path, 'a', 0o600));
+  const { size } = await file.stat();
+  await syncFolder(dirname(path));
+  onFailure.move();
+  return { file, size };
 }
 
 function nameAfter(revision: number): string {
