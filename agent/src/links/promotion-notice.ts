@@ -13,9 +13,8 @@ import type { Promotion } from '../core/site-step.ts';
 import { type RunningWorker, startWorker } from '../workers/start-worker.ts';
 import type { FallbackParts } from './archive-fallback.ts';
 import type { LinkKeys } from './keys.ts';
-import type { NoticeInput, NoticeMessage } from './promotion-worker.ts';
+import type { NoticeInput, NoticeMessage, OwnNotice } from './promotion-worker.ts';
 
-const FILE = 'promotion';
 const RESTART_MS = 5_000;
 const RENEW_MS = 60_000;
 /** An older notice is from a site that may no longer exist, or from a restored store. */
@@ -73,8 +72,14 @@ export class PromotionNotices {
     // The loss becomes exact when the other site has fenced itself.
     if (site.loss?.exact !== false) return;
     const nowMs = this.#parts.clock.unixMs();
-    const notice = { from: clusterId, to: partner.clusterId, term: site.term };
-    this.#worker?.send(keys.sealPromotion({ ...notice, atMs: nowMs - (nowMs % RENEW_MS) }));
+    const atMs = nowMs - (nowMs % RENEW_MS);
+    const text = keys.sealPromotion({
+      from: clusterId,
+      to: partner.clusterId,
+      term: site.term,
+      atMs,
+    });
+    this.#worker?.send({ atMs, text } satisfies OwnNotice);
   }
 
   stop(): void {
@@ -101,15 +106,18 @@ export class PromotionNotices {
     if (backup === undefined || partner.folder === null) return;
     const input: NoticeInput = {
       store: backup.store,
-      ownKey: `${clusterFolder({ namespace: backup.namespace, name })}${clusterId}/${FILE}`,
-      peerKey: `${partner.folder}${partner.clusterId}/${FILE}`,
+      ownFolder: `${clusterFolder({ namespace: backup.namespace, name })}${clusterId}/`,
+      peerFolder: `${partner.folder}${partner.clusterId}/`,
+      validMs: VALID_MS,
     };
     const stop = new AbortController();
     this.#running = { for: key, stop };
     void this.#watch(input, stop.signal, (text) => {
       const notice = keys.openPromotion(text);
       const ageMs = Math.abs(this.#parts.clock.unixMs() - (notice?.atMs ?? 0));
-      if (notice?.from === partner.clusterId && ageMs < VALID_MS) this.#found = notice;
+      if (notice?.from !== partner.clusterId || ageMs >= VALID_MS) return;
+      // The store can also hold a recent notice of an earlier promotion.
+      if (notice.term >= (this.#found?.term ?? 0)) this.#found = notice;
     });
   }
 

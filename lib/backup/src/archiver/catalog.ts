@@ -8,7 +8,7 @@ import {
 } from '@radondb/api/gtid';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { inParallel } from '../backups/in-parallel.ts';
-import { isNotFound, type Store, type StoreCall } from '../store/store.ts';
+import { isNotFound, putOrKeep, type Store, type StoreCall } from '../store/store.ts';
 import type { Archive, Span, UnreadableSegment } from './chain.ts';
 import { nameOf } from './chapters.ts';
 import { discardedSegments, isDiscarded, newestWriter } from './discarded.ts';
@@ -240,7 +240,7 @@ export async function markDamaged(store: Store, key: string, call: StoreCall): P
   const upTo = parseSegmentKey({ key, bytes: 0, modifiedMs: 0 })?.to ?? 0;
   const range = { ...call, after: upTo - 1, upTo };
   for (const segment of await listSegments(store, timelineOfSegment(key), range))
-    if (segment.key === key) await store.put(damageKey(segment), new Uint8Array(), call);
+    if (segment.key === key) await putOrKeep(store, damageKey(segment), new Uint8Array(), call);
   return upTo;
 }
 

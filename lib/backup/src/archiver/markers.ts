@@ -1,5 +1,5 @@
 /** Markers let a restore tell an idle database from an archiver that has stopped. */
-import { readObject, type Store, type StoreCall } from '../store/store.ts';
+import { putOrKeep, readObject, type Store, type StoreCall } from '../store/store.ts';
 import {
   ArchiveDamagedError,
   decodeMarker,
@@ -75,7 +75,7 @@ export async function writeMarker(
   call: StoreCall = {},
 ): Promise<readonly string[]> {
   const { key: own, line } = encodeMarker(timeline, marker);
-  await store.put(own, line, call);
+  await putOrKeep(store, own, line, call);
   const { term, epoch } = marker.writer;
   const replaced: string[] = [];
   for await (const { key } of store.list(markersPrefix(timeline), call)) {

@@ -5,7 +5,7 @@ import {
   backupFolder,
   VERDICT_FORMAT_VERSION,
 } from '@radondb/api/backup';
-import type { Store, StoreCall } from '../store/store.ts';
+import { putOrKeep, type Store, type StoreCall } from '../store/store.ts';
 
 type Named = Pick<BackupManifest, 'timeline' | 'id'>;
 
@@ -23,7 +23,7 @@ export async function markFailed(
   call: StoreCall,
 ): Promise<void> {
   const record = { formatVersion: VERDICT_FORMAT_VERSION, failedAt: new Date(), message };
-  await store.put(backupFolder(timeline, id) + BACKUP_FILES.failed, asJson(record), call);
+  await putOrKeep(store, backupFolder(timeline, id) + BACKUP_FILES.failed, asJson(record), call);
 }
 
 /** Whether an object of a backup's folder is of a kind that is written after the manifest. */

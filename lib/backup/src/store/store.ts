@@ -114,6 +114,21 @@ export async function readObject(
   return Buffer.concat(chunks);
 }
 
+/** Stores a small object. If it exists already, the store may refuse that, as a locked bucket does. */
+export async function putOrKeep(
+  store: Store,
+  key: string,
+  body: Uint8Array,
+  call?: StoreCall,
+): Promise<void> {
+  try {
+    await store.put(key, body, call);
+  } catch (error) {
+    const isDenied = error instanceof StoreError && error.code === 'STORE_DENIED';
+    if (!isDenied || (await readObject(store, key, call).catch(() => null)) === null) throw error;
+  }
+}
+
 /** A path as a folder: `/a//b` becomes `a/b/`, and an empty path stays empty. */
 export function asFolder(path: string): string {
   const names = path.split('/').filter((name) => name !== '' && name !== '.');
