@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:https';
@@ -6,6 +7,8 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { getCACertificates, setDefaultCACertificates } from 'node:tls';
+import { PortForward } from '@kubernetes/client-node';
 import { ApiUnreachableError, isNotFound } from '../src/client/api-error.ts';
 import { createKubeClient } from '../src/client/kube-client.ts';
 import {
@@ -37,6 +40,8 @@ describe('a connection by kubeconfig', () => {
   let caPem: string;
   /** The received Authorization headers. */
   const authorizations: (string | undefined)[] = [];
+  let last: { servername: unknown; headers: NodeJS.Dict<string[]> };
+  let identity: { key: string; cert: string };
   let accepts: (authorization: string | undefined) => boolean = () => true;
   let server: ReturnType<typeof createServer>;
   const { signal } = new AbortController();
@@ -44,11 +49,13 @@ describe('a connection by kubeconfig', () => {
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'kubeconfig-'));
     const authority = await issueAuthority('test');
-    const { key, certificate: cert } = await issueLeaf(authority, '127.0.0.1', []);
+    const { key, certificate: cert } = await issueLeaf(authority, '127.0.0.1', ['10.1.2.3']);
+    identity = { key, cert };
     caPem = authority.certificate;
     server = createServer({ key, cert }, (request, response) => {
       const { authorization } = request.headers;
       authorizations.push(authorization);
+      last = { servername: request.socket.servername, headers: request.headersDistinct };
       response.statusCode = accepts(authorization) ? 404 : 401;
       response.end('{"kind":"Status"}');
     });
@@ -186,6 +193,83 @@ describe('a connection by kubeconfig', () => {
     transport.close();
     proxy.close();
     proxy.closeAllConnections();
+  });
+
+  /** Makes a request and opens a port-forward, which uses other code, and checks each. */
+  async function askBothWays(text: string, check: () => void): Promise<void> {
+    const connection = await connectByKubeconfig({ kind: 'text', text });
+    const transport = createTransport(connection);
+    await ask(transport).finally(() => transport.close());
+    check();
+    const forwarded = new PortForward(connection.config).portForward(
+      'a',
+      'b',
+      [1],
+      null,
+      null,
+      null,
+    );
+    await assert.rejects(forwarded, ({ message }) => /response: 404/.test(message));
+    check();
+  }
+
+  it('verifies the server by an IP address in tls-server-name, and sends no SNI', async () => {
+    const named = (name: string) =>
+      kubeconfig(url.replace('127.0.0.1', 'localhost'), {
+        cluster: { 'certificate-authority-data': btoa(caPem), 'tls-server-name': name },
+      });
+    await askBothWays(named('10.1.2.3'), () => assert.equal(last.servername, false));
+    const wrong = await connectByKubeconfig({ kind: 'text', text: named('10.1.2.4') });
+    const client = createKubeClient({ transport: createTransport(wrong) });
+    const got = client.get(NAMESPACES, { name: 'a' }, { signal });
+    await assert.rejects(got, { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
+    const forwarded = new PortForward(wrong.config).portForward('a', 'b', [1], null, null, null);
+    await assert.rejects(forwarded, ({ message }) => /10\.1\.2\.4 is not in/.test(message));
+  });
+
+  it('uses an HTTPS proxy that has only an IP address', async (t) => {
+    const [asked, trusted] = [[], getCACertificates()];
+    const proxy = createServer(identity).on('connect', (request, client: Socket) => {
+      asked.push(`${request.url} ${atob(request.headers['proxy-authorization'].slice(6))}`);
+      const upstream = connect(Number(new URL(url).port), '127.0.0.1', () => {
+        client.write('HTTP/1.1 200 OK\r\n\r\n');
+        upstream.pipe(client).pipe(upstream);
+      });
+      for (const socket of [upstream, client]) socket.on('error', () => socket.destroy());
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    setDefaultCACertificates([caPem]);
+    t.after(() => {
+      setDefaultCACertificates(trusted);
+      proxy.close().closeAllConnections();
+    });
+    const cluster = {
+      'certificate-authority-data': btoa(caPem),
+      'tls-server-name': '10.1.2.3',
+      'proxy-url': `https://me:p%40ss@127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+    };
+    await askBothWays(kubeconfig(url, { cluster }), () =>
+      assert.deepEqual(asked.splice(0), [`${new URL(url).host} me:p@ss`]),
+    );
+  });
+
+  it('impersonates a user with groups, a UID and extra fields', async () => {
+    const user = {
+      ...{ as: 'zoë', 'as-uid': '7', 'as-groups': ['a, b', '运维'] },
+      'as-user-extra': { 'example.com/scopes(1)': ['read', 'write'] },
+    };
+    const cluster = { 'insecure-skip-tls-verify': true };
+    await askBothWays(kubeconfig(url, { cluster, user }), () => {
+      const sent = Object.entries(last.headers)
+        .filter(([name]) => name.startsWith('impersonate-'))
+        .map(([name, values]) => [name, values.map((it) => String(Buffer.from(it, 'latin1')))]);
+      assert.deepEqual(Object.fromEntries(sent), {
+        'impersonate-user': ['zoë'],
+        'impersonate-uid': ['7'],
+        'impersonate-group': ['a, b', '运维'],
+        'impersonate-extra-example.com%2fscopes%281%29': ['read', 'write'],
+      });
+    });
   });
 
   it('says what is wrong with a kubeconfig, and where', async () => {

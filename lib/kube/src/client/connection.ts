@@ -1,5 +1,6 @@
 /** The address of an API server and the credentials for it. */
 import type { Agent as HttpAgent } from 'node:http';
+import type { RequestOptions } from 'node:https';
 
 export interface TlsMaterial {
   readonly ca?: string | Buffer;
@@ -7,11 +8,12 @@ export interface TlsMaterial {
   readonly key?: string | Buffer;
   readonly rejectUnauthorized?: boolean;
   readonly servername?: string;
+  readonly checkServerIdentity?: RequestOptions['checkServerIdentity'];
 }
 
 export interface Credentials {
   /** Authorization and impersonation. */
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: Readonly<Record<string, string | string[]>>;
   readonly tls: TlsMaterial;
   /** For servers that are reached through a proxy only. */
   readonly proxyAgent?: HttpAgent;

@@ -6,10 +6,11 @@
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { dirname } from 'node:path';
-import { KubeConfig } from '@kubernetes/client-node';
+import type { KubeConfig } from '@kubernetes/client-node';
 import type { Credentials, KubeConnection, TlsMaterial } from './connection.ts';
 import { ExecPlugin, type Person } from './exec-plugin.ts';
 import { type KubeconfigText, mergeKubeconfigs } from './kubeconfig-files.ts';
+import { KubectlConfig } from './kubectl-config.ts';
 import { proxyOf } from './proxy-of.ts';
 import { TokenFile } from './token-file.ts';
 
@@ -104,7 +105,7 @@ function load(
   text: string,
   { env = {}, person }: KubeconfigOptions,
 ): KubeConfig {
-  const config = new KubeConfig();
+  const config = new KubectlConfig();
   if (source.kind === 'in-cluster') {
     config.loadFromCluster();
     return config;
@@ -140,9 +141,10 @@ function describe(source: KubeconfigSource): string {
 async function credentialsOf(config: KubeConfig): Promise<Credentials> {
   const options: RequestOptions = {};
   await config.applyToHTTPSOptions(options);
-  const headers: Record<string, string> = {};
+  const headers: Record<string, string | string[]> = {};
   for (const [name, value] of Object.entries(options.headers ?? {}))
-    if (value !== undefined) headers[name.toLowerCase()] = String(value).trim();
+    if (value !== undefined)
+      headers[name.toLowerCase()] = Array.isArray(value) ? value : String(value).trim();
   if (typeof options.auth === 'string' && headers['authorization'] === undefined)
     headers['authorization'] = `Basic ${Buffer.from(options.auth).toString('base64')}`;
   const usesProxy = Boolean(config.getCurrentCluster()?.proxyUrl);
@@ -154,7 +156,7 @@ async function credentialsOf(config: KubeConfig): Promise<Credentials> {
 }
 
 function tlsOf(options: RequestOptions): TlsMaterial {
-  const { rejectUnauthorized, servername } = options;
+  const { rejectUnauthorized, servername, checkServerIdentity } = options;
   const ca = pem(options.ca);
   const cert = pem(options.cert);
   const key = pem(options.key);
@@ -164,6 +166,7 @@ function tlsOf(options: RequestOptions): TlsMaterial {
     ...(key === undefined ? {} : { key }),
     ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
     ...(servername === undefined ? {} : { servername }),
+    ...(checkServerIdentity === undefined ? {} : { checkServerIdentity }),
   };
 }
 

@@ -242,7 +242,7 @@ function headersOf(
   request: TransportRequest,
   credentials: Credentials,
   payload: Buffer | undefined,
-): Record<string, string | number> {
+): Record<string, string | string[] | number> {
   return {
     ...credentials.headers,
     accept: request.accept ?? 'application/json',
