@@ -48,7 +48,8 @@ export async function withPersonalAccount(
     spec.expiresAt = new Date(
       Date.now() + access.transport.serverAheadMs() + expiresInMs,
     ).toISOString();
-  const name = `personal-${randomBytes(8).toString('hex')}`;
+  // The length tells the operator which rule names the account (see `personalUserName`).
+  const name = `personal-${randomBytes(10).toString('hex')}`;
   const object = {
     apiVersion: API_VERSION,
     kind: MYSQL_USER_KIND,

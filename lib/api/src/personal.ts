@@ -6,14 +6,22 @@ import type { Grant } from './v1/grants.ts';
 import { privilegeName } from './v1/privileges.ts';
 
 export const PERSONAL_LIFETIME_MS = 3_600_000;
+/** The plugin of that release computes the account name by its own rule, and then logs in. */
+const NAME_OF_0_6_0 = /^personal-[0-9a-f]{16}$/;
 
 /**
  * The API server chooses the UID, so no account is ever used twice. `spec.user` cannot contain a
  * tilde, so no other object can name or adopt it.
+ * @param objectName that of the MysqlUser
  */
-export function personalUserName(username: string, uid = ''): string {
+export function personalUserName(username: string, uid = '', objectName = ''): string {
   const [local = ''] = username.toLowerCase().split('@');
-  const readable = (local.split(':').at(-1) ?? '').replaceAll(/[^a-z0-9]/g, '').slice(0, 11);
+  // The person follows the role in an ARN, and the issuer in an OIDC name.
+  const prefix = NAME_OF_0_6_0.test(objectName) ? /^.*:/s : /^.*(:|\/(.*#)?)/s;
+  const readable = local
+    .replace(prefix, '')
+    .replaceAll(/[^a-z0-9]/g, '')
+    .slice(0, 11);
   return `${readable || 'user'}~${uid.replaceAll('-', '').slice(-20)}`;
 }
 

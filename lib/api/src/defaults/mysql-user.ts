@@ -63,7 +63,7 @@ export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
     spec: {
       clusterRef: { namespace: metadata.namespace ?? 'default', ...spec.clusterRef },
       user: personal
-        ? personalUserName(personal.username, metadata.uid)
+        ? personalUserName(personal.username, metadata.uid, metadata.name)
         : (spec.user ?? metadata.name),
       hosts: spec.hosts ?? ['%'],
       grants: (spec.grants ?? []).flatMap(effectiveGrant),
