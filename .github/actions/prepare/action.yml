@@ -26,6 +26,10 @@ runs:
         if grep -qs '^/usr/sbin/mysqld ' "$security/apparmor/profiles"; then
           printf /usr/sbin/mysqld >"$security/apparmor/.remove"
         fi
+    # A cache is found only with the compression that saved it, so zstd must be there for both steps.
+    - name: Install zstd
+      shell: bash
+      run: apt-get update -qq && apt-get install -y -qq --no-install-recommends zstd
     - uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       id: tools
       with:
