@@ -1,6 +1,6 @@
 /** The address of an API server and the credentials for it. */
 import type { Agent as HttpAgent } from 'node:http';
-import type { RequestOptions } from 'node:https';
+import type { checkServerIdentity } from 'node:tls';
 
 export interface TlsMaterial {
   readonly ca?: string | Buffer;
@@ -8,7 +8,7 @@ export interface TlsMaterial {
   readonly key?: string | Buffer;
   readonly rejectUnauthorized?: boolean;
   readonly servername?: string;
-  readonly checkServerIdentity?: RequestOptions['checkServerIdentity'];
+  readonly checkServerIdentity?: typeof checkServerIdentity;
 }
 
 export interface Credentials {

@@ -156,7 +156,8 @@ async function credentialsOf(config: KubeConfig): Promise<Credentials> {
 }
 
 function tlsOf(options: RequestOptions): TlsMaterial {
-  const { rejectUnauthorized, servername, checkServerIdentity } = options;
+  const { rejectUnauthorized, servername } = options;
+  const { checkServerIdentity } = options as Pick<TlsMaterial, 'checkServerIdentity'>;
   const ca = pem(options.ca);
   const cert = pem(options.cert);
   const key = pem(options.key);
