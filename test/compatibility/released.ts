@@ -14,7 +14,8 @@ export const THIRD_RELEASE = '5f31d25e719ce9127ab1ce648153e9c0c2e13fbf';
 export const FOURTH_RELEASE = '55d13a905d41a3d8e542740db7ddffd7afe3eeaf';
 export const FIFTH_RELEASE = '9b2771f131fb3abf34f4e77a5f829f7d8c85b330';
 export const SIXTH_RELEASE = 'f61e87547cd52558012d7d15b4d39c24eae567fd';
-export const LAST_RELEASE = SIXTH_RELEASE;
+export const SEVENTH_RELEASE = 'decc969895c05a678ac68d17e28dadbf5b241d27';
+export const LAST_RELEASE = SEVENTH_RELEASE;
 export const CURRENT_ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 const run = promisify(execFile);

@@ -26,6 +26,7 @@ import {
   FOURTH_RELEASE,
   releasedRoot,
   SECOND_RELEASE,
+  SIXTH_RELEASE,
   THIRD_RELEASE,
 } from './released.ts';
 
@@ -53,6 +54,9 @@ function upgradeCluster(commit) {
   const addedKeys = commit === FIRST_RELEASE ? ADDED_KEYS : [];
   const hasAdministrators = ![FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE].includes(commit);
   const undoesSets = hasAdministrators && commit !== FOURTH_RELEASE;
+  /** MD5() and accounts that expire came with 0.6.0. */
+  const isSince060 = undoesSets && ![FIFTH_RELEASE, SIXTH_RELEASE].includes(commit);
+  const expiry = isSince060 ? 'accepts' : 'locks';
   const verdict = hasAdministrators ? 'accepts' : 'refuses';
   let demo: DemoCluster;
   let released: string;
@@ -128,6 +132,11 @@ function upgradeCluster(commit) {
   const guest = { user: 'guest', password: randomUUID(), database: undefined };
 
   async function checkExpiringAccount(refusal: RegExp) {
+    if (isSince060) {
+      await account('guest');
+      await query(guest, 'DO 1');
+      return;
+    }
     await demo.eventually('the expiry is refused', async () => {
       const { status } = await api('GET', `${OURS}/mysqlusers/guest`);
       const ready = status.conditions.find(({ type }) => type === 'Ready');
@@ -371,7 +380,12 @@ function upgradeCluster(commit) {
     assert.deepEqual(await agents(), earlier);
   });
 
-  it('loads no MD5() while a member runs a released agent', async () => {
+  it(`${isSince060 ? 'keeps' : 'loads no'} MD5() while a member runs a released agent`, async () => {
+    if (isSince060) {
+      const rows = await query({}, "SELECT MD5('') AS digest");
+      assert.deepEqual(rows, [{ digest: 'd41d8cd98f00b204e9800998ecf8427e' }]);
+      return;
+    }
     const [cluster, earlier] = [`${OURS}/mysqlclusters/demo`, await agents()];
     await api('PATCH', cluster, { spec: { mysql: { classicHashing: true } } });
     await demo.eventually('the agents are named', async () => {
@@ -394,7 +408,7 @@ function upgradeCluster(commit) {
     await checkAdministrator(/restart/i);
   });
 
-  it('locks an account that is to expire while the primary runs a released agent', async () => {
+  it(`${expiry} an account that is to expire while the primary runs a released agent`, async () => {
     const metadata = { name: 'guest' };
     const data = { password: btoa(guest.password) };
     await api('POST', `${CORE}/secrets`, { apiVersion: 'v1', kind: 'Secret', metadata, data });
@@ -431,7 +445,11 @@ function upgradeCluster(commit) {
     await checkAdministrator(/not confirmed for demo-/);
   });
 
-  it('keeps that account locked while a replica runs a released agent', async () => {
+  it(`${expiry} that account while a replica runs a released agent`, async () => {
+    if (isSince060)
+      await api('PATCH', `${OURS}/mysqlusers/guest`, {
+        spec: { expiresAt: '2101-01-01T00:00:00Z' },
+      });
     await checkExpiringAccount(/not confirmed for demo-/);
     await api('PATCH', `${OURS}/mysqlusers/guest`, { spec: { expiresAt: null } });
     await account('guest');

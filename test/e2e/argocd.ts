@@ -12,7 +12,7 @@ import { Application, startArgoCd } from './gitops/argo-cd.ts';
 import { apply, ROOT, sourceOf } from './gitops/tool.ts';
 import { type ProductionSample, runOnNodes, say, until } from './production-sample.ts';
 
-const PREVIOUS = 'f61e8754';
+const PREVIOUS = 'decc9698';
 const NAMESPACE = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
 const USER = {
   apiVersion: 'radondb.com/v1',

@@ -15,9 +15,10 @@ const run = promisify(execFile);
 const ROOT = path.join(import.meta.dirname, '../../..');
 const SEEDS = Number(process.env['UPGRADE_SEEDS'] ?? 12);
 
-const LAST_RELEASE = ['f61e8754', '0.5.0'] as const;
+const LAST_RELEASE = ['decc9698', '0.6.0'] as const;
 /** The long tier adds these. */
 const OLDER = [
+  ['f61e8754', '0.5.0'],
   ['9b2771f1', '0.4.0'],
   ['55d13a90', '0.3.0'],
   ['5f31d25e', '0.2.0'],
