@@ -2,6 +2,9 @@
 import { type ClusterState, lastOpened, quorumOf } from '../core/cluster-log.ts';
 import type { HealthTable } from './health-table.ts';
 
+/** A member that left longer before the primary was not stopped with it. */
+const TOGETHER_MS = 600_000;
+
 export interface ClusterStop {
   readonly epoch: number;
   /** When writes stopped, in Unix milliseconds. */
@@ -16,7 +19,11 @@ export function clusterStopOf(
 ): ClusterStop | undefined {
   const { epoch, config } = state;
   const primary = lastOpened(state)?.primary ?? '';
-  const leaving = config.voters.filter((name) => health.of(name)?.health.leaving);
+  const sinceMs = (health.of(primary)?.heardAtMs ?? 0) - TOGETHER_MS;
+  const leaving = config.voters.filter((name) => {
+    const report = health.of(name);
+    return report?.health.leaving && report.heardAtMs > sinceMs;
+  });
   if (!leaving.includes(primary) || leaving.length < quorumOf(config.voters.length))
     return undefined;
   return { epoch, atMs: unixMs - Math.round(health.outageMs(primary, epoch)) };

@@ -337,8 +337,9 @@ export class Coordinator {
       case 'revoke': {
         const { health, file } = this.#deps;
         const lastStop = file?.record.clusterStop;
-        const stop =
-          lastStop?.epoch === epoch ? lastStop : clusterStopOf(cluster.state, health, atMs);
+        const openedAtMs = cluster.state.failovers.at(-1)?.openedAtMs ?? 0;
+        const isStopped = lastStop?.epoch === epoch && lastStop.atMs >= openedAtMs;
+        const stop = isStopped ? lastStop : clusterStopOf(cluster.state, health, atMs);
         const { reason, faster } = decision;
         const cause = stop ? STOPPED : decision.cause;
         const outageMs = health.outageMs(currentPrimaryship(cluster.state)?.primary ?? '', epoch);

@@ -76,6 +76,12 @@ test('only a stop of the primary with a majority is a stop of the cluster', () =
   );
 });
 
+test('a member that left a day before the primary was not stopped with it', () => {
+  const leaves = (member) => ({ member, leaving: true });
+  const table = tableAfter([0, leaves('B')], [86_400_000, leaves('A')]);
+  assert.equal(clusterStopOf(aLeaderView().state, table, 7), undefined);
+});
+
 test('a blocked election asks to start only members that are not running', () => {
   const messageWithout = (...absent) => {
     const view = aLeaderView();

@@ -105,6 +105,14 @@ test('a requested stop and start is no failover, however many epochs it takes', 
   assert.equal(lastFailover(view, undefined).cause, 'an earlier outage');
 });
 
+test('a stop during a long outage leaves it a failover, unlike one that began it', () => {
+  const kindAfter = (atMs) => {
+    const stop = { ...record(4, atMs, atMs + 9_000, 'stop'), steps: [{ name: 'stopped', atMs }] };
+    return recentFailovers(viewOf({ failovers: [RECORDS[1], stop] }), undefined)[0].kind;
+  };
+  assert.deepEqual([51_000, 1_250_000].map(kindAfter), ['restart', 'failover']);
+});
+
 test('each interruption is listed once with its whole length, also while no member answers', () => {
   const gap = (fromMs, untilMs) => ({ member: 'a', cause: 'a paused', fromMs, untilMs });
   const view = viewOf(

@@ -212,6 +212,8 @@ describe('the status of a cluster', () => {
     };
     assert.match(messageOf(during('revoked'), 'Available'), /Estimated time left: 20 s\./);
     assert.match(messageOf(during('elected'), 'Available'), /Estimated time left: 34 s\./);
+    const backlog = { transactions: 0, catchUpMs: 0, stalledMs: 0, applyRate: 0, receiveRate: 0 };
+    assert.doesNotMatch(messageOf(during('elected', { backlog }), 'Available'), /time left/);
     const starting = during('elected', {
       backlog: undefined,
       mysql: null,

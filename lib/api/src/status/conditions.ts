@@ -87,10 +87,12 @@ function timeLeft({ members }: ClusterView, { phase, primary, voters }: LogRepor
     (name) => members.get(name) ?? [],
   );
   const times = candidates.flatMap(({ backlog, applierStopped }) =>
-    backlog && !applierStopped ? drainTimeMs(backlog) : [],
+    backlog && !applierStopped ? (backlog.transactions === 0 ? 0 : drainTimeMs(backlog)) : [],
   );
   const seconds = (ms: number): number => Math.max(1, Math.round(ms / 1_000));
-  if (times.length > 0) return ` Estimated time left: ${seconds(Math.min(...times))} s.`;
+  // Without a backlog, the election waits for something whose duration is unknown.
+  if (times.length > 0 && !times.includes(0))
+    return ` Estimated time left: ${seconds(Math.min(...times))} s.`;
   const { mysql, startMs } = (phase === 'elected' && candidates[0]) || {};
   return mysql === null && startMs
     ? ` The last start of its mysqld took ${seconds(startMs)} s.`

@@ -3,6 +3,8 @@ import type { FailoverStatus } from '../v1/mysql-cluster.ts';
 
 /** An outage has ended when writes have been possible for this long. */
 export const STABLE_MS = 1_000;
+/** The members of a cluster that is stopped begin their shutdown within this time of each other. */
+const STOPPING_MS = 10_000;
 const THEN = '; then ';
 /** The steps that belong to a whole outage rather than to one epoch. */
 const SHARED_STEPS: readonly string[] = ['stopped', 'electionBegun', 'earlierEpochs'];
@@ -70,8 +72,11 @@ function joined(previous: FailoverRecord, record: FailoverRecord): FailoverRecor
       ...earlier,
       ...(has('electionBegun') ? [] : [{ name: 'electionBegun', atMs: previous.revokedAtMs }]),
       { name: 'earlierEpochs', atMs: record.revokedAtMs, detail },
-      ...record.steps.filter(({ name }) =>
-        name === 'stopped' ? !has(name) : !SHARED_STEPS.includes(name),
+      // A stop during a long outage does not turn that outage into a restart.
+      ...record.steps.filter(({ name, atMs }) =>
+        name === 'stopped'
+          ? !has(name) && atMs - previous.noticedAtMs < STOPPING_MS
+          : !SHARED_STEPS.includes(name),
       ),
     ],
   };
