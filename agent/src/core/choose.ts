@@ -334,7 +334,9 @@ function order(
     state.config.w;
   const slowness = slownessAmong(eligible);
   const otherSeries = otherSeriesAmong(state, eligible);
-  const isFaster = (p: Promised): boolean => p.live && p.member === state.revoke?.faster;
+  const isFaster = (p: Promised): boolean =>
+    p.member === state.revoke?.faster &&
+    eligible.every((it) => (it === p ? it.live : timeToOpenMs(it) !== 0));
   const score = (p: Promised): readonly number[] => [
     p.member === preferences.prefer ? 0 : 1,
     isFaster(p) ? 0 : failedPromotions(state, p.member),

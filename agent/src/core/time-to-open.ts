@@ -3,6 +3,7 @@
  * (I4), so a wrong one costs time and never a write. Pure.
  */
 import { containsGtids, type MemberHealth, parseGtidSet, unionGtids } from '@radondb/api';
+import { type Backlog, drainTimeMs } from '@radondb/api/agent-protocol';
 import type { Promised } from './promised.ts';
 
 /** The time assumed for starting mysqld, including crash recovery, if none was measured. */
@@ -28,6 +29,14 @@ export function slownessAmong(promises: readonly Promised[]): (promise: Promised
   const timeMs = (promise: Promised): number => times.get(promise) ?? Number.MAX_SAFE_INTEGER;
   const fastestMs = Math.min(...promises.map(timeMs));
   return (promise) => (timeMs(promise) - fastestMs < SIGNIFICANT_MS / 4 ? 0 : timeMs(promise));
+}
+
+/**
+ * A replica can need many times as long for a statement as the primary did, so a running one is
+ * expected to need at least as long again.
+ */
+export function cautiousDrainMs(backlog: Backlog | undefined): number {
+  return backlog === undefined ? 0 : Math.max(drainTimeMs(backlog), backlog.stalledMs);
 }
 
 /** Whether the member has executed or received all of `base`. */

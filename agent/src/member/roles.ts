@@ -3,6 +3,7 @@
 import { loginRefusalOf } from '@radondb/api/agent-protocol';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
+import { cautiousDrainMs, SIGNIFICANT_MS } from '../core/time-to-open.ts';
 import type { Needs } from './context.ts';
 import { liveEpoch } from './epoch-mark.ts';
 
@@ -39,6 +40,12 @@ export function staysReadOnly({ cluster, config }: Needs<'cluster' | 'config'>):
 /** Whether the cluster log names this member as the primary or the lead, open or not. */
 export function isElected({ cluster, config }: Needs<'cluster' | 'config'>): boolean {
   return currentPrimaryship(cluster.state)?.primary === config.member;
+}
+
+/** Whether the elected member reports a backlog that delays its promotion. */
+export function isElectedBehind({ cluster, health }: Needs<'cluster' | 'health'>): boolean {
+  const { backlog } = health?.current(currentPrimaryship(cluster.state)?.primary ?? '') ?? {};
+  return cluster.state.phase === 'elected' && cautiousDrainMs(backlog) > SIGNIFICANT_MS;
 }
 
 /** Whether the log names this member as the lead of a standby. */

@@ -1,15 +1,14 @@
 /** Collects the input of core/member-step.ts, and the updates that member.json needs first. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { drainTimeMs } from '@radondb/api/agent-protocol';
-import { currentPrimaryship, lastOpened } from '../core/cluster-log.ts';
+import { lastOpened } from '../core/cluster-log.ts';
 import type { MemberView } from '../core/member-step.ts';
-import { SIGNIFICANT_MS } from '../core/time-to-open.ts';
 import { amnesiaAfterRejoin, boundByLog, type MemberRecord } from '../disk/member-file.ts';
 import type { MemberContext, Needs } from './context.ts';
 import { liveEpoch } from './epoch-mark.ts';
 import { ownMemberSince } from './replication/account.ts';
 import { hasStaleSourceAddress, hasWrongReplicaSettings } from './replication/source.ts';
+import { isElectedBehind } from './roles.ts';
 
 export function memberView(context: MemberContext): MemberView {
   const { config, cluster, file, server, lease, supervisor, repair, primaryState, replicaState } =
@@ -17,7 +16,6 @@ export function memberView(context: MemberContext): MemberView {
   const { record } = file;
   const isNoWorseThanPrimary =
     repair.deferredInEpoch === cluster.state.epoch && repair.errant === null;
-  const elected = context.health?.current(currentPrimaryship(cluster.state)?.primary ?? '');
   return {
     self: config.member,
     state: cluster.state,
@@ -39,8 +37,7 @@ export function memberView(context: MemberContext): MemberView {
     reseed: repair.why ?? (record.outdated === true ? 'the cluster was restored' : null),
     unsound: isNoWorseThanPrimary ? null : (record.unsound ?? null),
     mayRewind: repair.mayRewind,
-    isElectedBehind:
-      elected?.backlog !== undefined && drainTimeMs(elected.backlog) > SIGNIFICANT_MS,
+    isElectedBehind: isElectedBehind(context),
     phaseForMs: cluster.phaseForMs,
   };
 }

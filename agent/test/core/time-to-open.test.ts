@@ -97,6 +97,23 @@ suite('an elected member that applies its backlog', () => {
     );
   });
 
+  test('is kept until the other member is ready, because an estimate can be far too low', () => {
+    assert.equal(watch({ members: members({ B: 20_000, C: 1_500 }) }).do, 'wait');
+  });
+
+  test('yields to a non-promotable member or another series only to save ten seconds', () => {
+    const election = { preferred: [], nonPromotable: ['C'] };
+    const series = { B: { series: '8.4' }, C: { series: '9.7' } };
+    const actions = [9_000, 11_000].flatMap((B) => [
+      watch({ members: members({ B, C: 0 }), election }).do,
+      watch({ members: members({ B, C: 0 }, series) }).do,
+    ]);
+    assert.deepEqual(actions, ['wait', 'wait', 'revoke', 'revoke']);
+    const both = [behind('B', 100), behind('C', 100)];
+    const after = anOpenCluster(revoke(2), elect(2, 'B', '1:1-100'), revoke(3, { faster: 'C' }));
+    assert.equal(decideIn(after, both, members({}), { election }), 'B');
+  });
+
   test('is kept when the other member cannot take over, or gains too little', () => {
     for (const A of [{ retrieved: String(gtids('1:1-99')) }, { candidate: false }, { epoch: 1 }])
       assert.equal(watch({ members: members({ A: 0, B: 9_000 }, { A }) }).do, 'wait');

@@ -12,6 +12,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import { MysqlStatementError } from '@radondb/mysql/client';
+import { pause } from '@radondb/runtime';
 import { delayOf, type Primaryship } from '../../core/cluster-log.ts';
 import { type FollowPlan, lostIn, planFollow } from '../../core/content.ts';
 import type { MemberContext, Needs } from '../context.ts';
@@ -19,6 +20,7 @@ import { tolerate } from '../repair/errant.ts';
 import { confirmNewestEpoch, requirePreparedPrimary } from '../repair/preconditions.ts';
 import { ownMemberSince } from '../replication/account.ts';
 import { mayAcknowledge, sourceOf, upstreamSource } from '../replication/source.ts';
+import { isElectedBehind } from '../roles.ts';
 import { disconnectClients } from '../supervisor/disconnect-clients.ts';
 import { reopenForReaders, verifyReaders } from './read-state.ts';
 import { startOrRequestRepair } from './start.ts';
@@ -26,6 +28,8 @@ import { startOrRequestRepair } from './start.ts';
 const RECEIVER_DEADLINE_MS = 2_500;
 const TRIM_SLICES = 20;
 const TRIM_SLICE_MS = 1_000;
+/** The time within which the raft leader learns that a started member is ready. */
+const OVERTAKE_MS = 1_500;
 const DISCONNECT_MS = 1_000;
 const STATUS_MS = 1_000;
 const ER_REPLICA_AM_INIT_REPOSITORY = 1872;
@@ -68,8 +72,12 @@ async function startReplication(
 ): Promise<void> {
   const { server, file, repair, replicaState, observed } = context;
   repair.recordErrant(null);
-  if (server.state === 'down' && !(await startOrRequestRepair(context, primaryship, signal)))
-    return;
+  if (server.state === 'down') {
+    if (!(await startOrRequestRepair(context, primaryship, signal))) return;
+    // This member may take over now, and its promise would have to wait for a change of source.
+    if (isElectedBehind(context)) await pause(OVERTAKE_MS, signal);
+    signal.throwIfAborted();
+  }
   let { plan, superReadOnly } = await planNow(context, primaryship);
   if (plan.kind === 'trim') {
     if (!(await server.sql.stopReceiver(RECEIVER_DEADLINE_MS)))
