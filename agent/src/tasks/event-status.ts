@@ -1,9 +1,11 @@
 /** Keeps scheduled events enabled or disabled, as their owners left them, on every new primary. */
 import type { Finding } from '@radondb/api';
-import { isPassing } from '@radondb/mysql/accounts';
+import { escapeControls } from '@radondb/api/logs';
+import { isPassing, type WriteSession } from '@radondb/mysql/accounts';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import { nameList, tickOrThrow } from '@radondb/runtime';
 import { EventKeeper, type EventSources, type UnrestoredEvent } from '../events/event-keeper.ts';
+import { readKnownStates } from '../events/event-store.ts';
 import { loggedStatements } from '../events/logged-statements.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
@@ -15,10 +17,15 @@ export const eventStatus: BackgroundTask = {
   name: 'event-status',
   runsOn: 'primary',
   async run(signal, context) {
-    const keeper = new EventKeeper(sourcesOf(context, signal));
+    const sources = sourcesOf(context, signal);
+    const keeper = new EventKeeper(sources);
+    // DISABLED lasts until mysqld restarts, which ends this run.
+    const [server] = await sources.read((it) => it.rows('SELECT @@event_scheduler AS scheduler'));
     while (!signal.aborted) {
       try {
-        context.setFindings(findingsOf(await keeper.reconcile()));
+        const unrestored = await keeper.reconcile();
+        const held = server?.['scheduler'] === 'DISABLED' ? await sources.read(heldFindings) : [];
+        context.setFindings([...findingsOf(unrestored), ...held]);
       } catch (error) {
         // A client holds a lock, or the disk is full and the server is read-only.
         if (!(error instanceof MysqlStatementError && isPassing(error.errno))) throw error;
@@ -46,6 +53,14 @@ function sourcesOf({ sql, config, peers }: TaskContext, signal: AbortSignal): Ev
       return answers.flatMap((it) => (it.status === 'fulfilled' ? [it.value.events] : []));
     },
   };
+}
+
+async function heldFindings(session: WriteSession): Promise<readonly Finding[]> {
+  const enabled = (await readKnownStates(session)).filter(({ status }) => status === 'ENABLED');
+  if (enabled.length === 0) return [];
+  const names = nameList(enabled.map(({ schema, name }) => escapeControls(`${schema}.${name}`)));
+  const message = `Scheduled events are held: ${names}. To let them run, remove event_scheduler from spec.mysql.config, which restarts the members.`;
+  return [{ type: 'EventsHeld', status: 'True', reason: 'EventSchedulerDisabled', message }];
 }
 
 function findingsOf(unrestored: readonly UnrestoredEvent[]): readonly Finding[] {

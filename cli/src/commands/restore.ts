@@ -39,9 +39,6 @@ const NO_NEW_CLUSTER = ['table', 'database', 'inPlace'];
 const TARGETS = ['toTime', 'beforeGtid', 'afterGtid', 'toEnd'];
 
 export function restoreCommand(context: Context): Command {
-  const noBackup = new Option('--no-backup', 'create the new cluster without spec.backup');
-  // It is an option of its own, not the negation of --backup.
-  noBackup.negate = false;
   const options = [
     oneOf(MODES, '--into <new>', 'create a new cluster with the restored data'),
     oneOf(
@@ -83,11 +80,7 @@ export function restoreCommand(context: Context): Command {
       new Option('--replicas <count>', 'members of the new cluster')
         .argParser(between(1, 7))
         .conflicts(NO_NEW_CLUSTER),
-      noBackup.conflicts(NO_NEW_CLUSTER),
-      new Option(
-        '--supersedes <timeline>',
-        'leave this later timeline of the new name behind',
-      ).conflicts(NO_NEW_CLUSTER),
+      ...newClusterOptions().map((option) => option.conflicts(NO_NEW_CLUSTER)),
     ].map((option) => option.conflicts(OUTCOMES)),
     new Option('--yes', 'do not ask for confirmation'),
     timeoutOption(24 * 3_600_000, 'restore'),
@@ -184,6 +177,17 @@ function subjectOf({ match, table, minRows }: FindOptions): Omit<Query, 'limit'>
 export function asOfOption(): Option {
   const description = 'read a versioned S3 bucket as it was at this time';
   return new Option('--as-of <time>', description).argParser(parseTime);
+}
+
+function newClusterOptions(): readonly Option[] {
+  const noBackup = new Option('--no-backup', 'create the new cluster without spec.backup');
+  // It is an option of its own, not the negation of --backup.
+  noBackup.negate = false;
+  return [
+    noBackup,
+    new Option('--run-events', 'let scheduled events run in the new cluster'),
+    new Option('--supersedes <timeline>', 'leave this later timeline of the new name behind'),
+  ];
 }
 
 function sourceOptions(): readonly Option[] {

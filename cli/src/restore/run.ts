@@ -7,6 +7,7 @@ import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { describeCopy, describePlan } from './describe.ts';
 import type { Call } from './follow.ts';
+import { releaseAdvice, withEventsHeld } from './hold-events.ts';
 import { pendingRestore, restoreInPlace, setOutcome } from './in-place.ts';
 import { planCopy, restoreInto } from './into.ts';
 import { findSource, planIfReachable, planOf, type SourceOptions } from './source.ts';
@@ -23,6 +24,7 @@ export interface RestoreOptions extends SourceOptions {
   readonly to: RestoreTo;
   readonly replicas?: number;
   readonly noBackup?: boolean;
+  readonly runEvents?: boolean;
   readonly supersedes?: string;
   readonly ignoreConflicts?: boolean;
   readonly yes?: boolean;
@@ -54,7 +56,9 @@ export async function restore(call: Call, name: string, options: RestoreOptions)
     lines.push(...describeCopy(into, copy));
     if (isDryRun) return lines.join('\n');
     call.terminal.err(`${lines.join('\n')}\n`);
-    return await restoreInto(call, into, copy.spec);
+    const isHeld = options.runEvents !== true;
+    const result = await restoreInto(call, into, withEventsHeld(copy.spec, isHeld));
+    return isHeld ? `${result}\n${releaseAdvice(into, access.kubectlPlace)}` : result;
   }
   if (isDryRun) return lines.join('\n');
   if (plan !== null) call.terminal.err(`${lines.join('\n')}\n`);

@@ -48,6 +48,7 @@ export const CLUSTER_CONDITIONS = {
   ForeignKeysUnsafe: { healthy: 'absent', metric: false },
   TablesNotInnodb: { healthy: 'absent', metric: false },
   TablesWithoutPrimaryKey: { healthy: 'absent', metric: false },
+  EventsHeld: { healthy: 'absent', metric: false },
   EventsSuspended: { healthy: 'absent', metric: false },
   // Servers, pods and nodes
   MysqldStarts: { healthy: 'absent', metric: false },

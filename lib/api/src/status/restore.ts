@@ -28,7 +28,8 @@ export function describeRestored(restored: Restored | undefined): string {
     sentences.push(
       `Prepared XA transactions hold locks until you commit or roll them back: ${preparedXa.join('; ')}.`,
     );
-  if (events.length > 0) sentences.push(`Scheduled events may now run: ${events.join(', ')}.`);
+  if (events.length > 0)
+    sentences.push(`These scheduled events run unless they are held: ${events.join(', ')}.`);
   if (accounts !== undefined)
     sentences.push(
       `These accounts keep their restored passwords unless a MysqlUser takes them over: ${accounts.join(', ')}. An account whose MysqlUser no longer exists is locked until then.`,

@@ -173,6 +173,8 @@ function conditions(
     ...(proxy.condition ? [proxy.condition] : []),
   ];
   for (const draft of changed) drafts.set(draft.type, draft);
+  // In a cluster that was not restored, only its owner can have disabled the event scheduler.
+  if (input.cluster?.spec.bootstrap?.restore === undefined) drafts.delete('EventsHeld');
   for (const draft of stuckPodConditions(observation, drafts)) drafts.set(draft.type, draft);
   if (proxy.notReady && drafts.get('Ready')?.status === 'True') drafts.set('Ready', proxy.notReady);
   return [...drafts.values()].map(({ type, status, reason, message }) => {
