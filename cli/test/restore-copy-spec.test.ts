@@ -36,6 +36,38 @@ describe('the copy of a running cluster', () => {
     });
   });
 
+  it('keeps the client CAs, and says what becomes of the certificate and its names', () => {
+    const tls = { mode: 'required', secretName: 'company', extraNames: ['db.example.com'] };
+    const { spec, warnings } = copy({ cluster: live({ tls }) });
+    assert.deepEqual(spec.tls, { mode: 'required', secretName: 'company' });
+    assert.equal(warnings.length, 2);
+    assert.match(warnings[0], /Secret company only if .* copy-primary.* copy-ca-bundle/);
+    assert.match(warnings[1], /db\.example\.com/);
+    const again = copy({ plan: planOf({}, { spec: { tls } }) }, { name: 'demo' });
+    assert.deepEqual(again.spec.tls, tls);
+    assert.doesNotMatch(again.warnings.join(), /certificate/);
+  });
+
+  it('spreads its own members, and names the other fields that mention the original', () => {
+    const podOf = (name) => {
+      const matchLabels = { 'radondb.com/cluster': name, team: 'demo' };
+      const matchExpressions = [
+        { key: 'app.kubernetes.io/instance', operator: 'In', values: [name] },
+      ];
+      const terms = [{ labelSelector: { matchExpressions }, topologyKey: 'zone' }];
+      return {
+        affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } },
+        topologySpreadConstraints: [{ labelSelector: { matchLabels } }],
+        volumes: [{ name: 'demonstration', secret: { secretName: 'demo-credentials' } }],
+      };
+    };
+    const { spec, warnings } = copy({ cluster: live({ pod: podOf('demo') }) });
+    assert.deepEqual(spec.pod, podOf('copy'));
+    assert.deepEqual(warnings, [
+      'These fields are copied unchanged, and may still refer to demo: spec.pod.topologySpreadConstraints[0].labelSelector.matchLabels.team, spec.pod.volumes[0].secret.secretName.',
+    ]);
+  });
+
   it('keeps the proxy, without the settings of its Service', () => {
     const proxy = { enabled: true, replicas: 3 };
     const routing = { proxy: { ...proxy, type: 'NodePort', nodePort: 30_000 } };

@@ -21,6 +21,7 @@ import {
 } from '@radondb/api/v1';
 import type { ResolvedSource } from '@radondb/kube/clusters';
 import { NotDoneError } from '../exit-codes.ts';
+import { underName } from './copy-names.ts';
 
 type Spec = MysqlCluster['spec'];
 
@@ -114,7 +115,8 @@ export function copyOf(origin: Origin, wanted: NewCluster): Copy {
     earlier !== null &&
       `An earlier cluster named ${wanted.name} has left timeline ${earlier} in the store. It is kept, and the copy does not contain its writes.`,
   ];
-  return { spec, warnings: warnings.filter((it) => it !== false) };
+  const named = underName(spec, resolved.name, wanted.name);
+  return { ...named, warnings: [...warnings.filter((it) => it !== false), ...named.warnings] };
 }
 
 export function withRunningPatch({ spec, status }: MysqlCluster): Spec {
