@@ -25,10 +25,12 @@ export interface CertificateProblem {
     | 'CertificateInvalid';
   /** Continues the sentence "The Secret NAME ...". */
   readonly message: string;
+  /** The CAs of client certificates, if `ca.crt` is readable. */
+  readonly ca?: string;
 }
 
 /** Members must have stopped using a certificate when it expires, or they cannot replicate. */
-export const EXPIRY_MARGIN_MS = 180_000;
+const EXPIRY_MARGIN_MS = 180_000;
 const MAX_KIB = 64;
 const MAX_CHAIN = 8;
 const BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
@@ -55,15 +57,69 @@ export async function checkServerCertificate(
     });
     return read;
   } catch (error) {
-    if (error instanceof Unusable) return { reason: error.reason, message: error.message };
+    const cas = clientCasOf(secret);
+    if (error instanceof Unusable) return { reason: error.reason, message: error.message, ...cas };
     // OpenSSL parses some fields, such as the public key, only when they are used.
-    return { reason: 'CertificateInvalid', message: `cannot be used: ${String(error)}` };
+    return { reason: 'CertificateInvalid', message: `cannot be used: ${String(error)}`, ...cas };
   }
 }
 
 /** The certificates of a normalized bundle. */
 export function splitBundle(bundle: string | undefined): readonly string[] {
   return (bundle?.match(BLOCK) ?? []).map((block) => `${block}\n`);
+}
+
+export function mergeBundles(first: string, second: string): string {
+  return [...new Set(splitBundle(first + second))].join('');
+}
+
+export function isExpiring(expires: string, nowMs: number): boolean {
+  return nowMs >= Date.parse(expires) - EXPIRY_MARGIN_MS;
+}
+
+/**
+ * Whether OpenSSL verifies the certificate with a bundle that contains its CAs. It tries only the
+ * first valid CA of a name, unless key identifiers tell the CAs apart.
+ */
+export function isVerifiedBy(
+  { certificate, ca }: Pick<ServerCertificate, 'certificate' | 'ca'>,
+  bundle: string,
+  nowMs: number,
+): boolean {
+  if (bundle.startsWith(ca)) return true;
+  const all = splitBundle(bundle).map((it) => new X509Certificate(it));
+  const valid = all.filter((it) => nowMs < it.validToDate.getTime());
+  let last = new X509Certificate(certificate);
+  for (let depth = 0; depth < MAX_CHAIN; depth += 1) {
+    // checkIssued also requires the key usage keyCertSign, which OpenSSL's search ignores.
+    const issuer = valid.find(
+      (it) =>
+        last.checkIssued(it) ||
+        (last.issuer === it.subject && isSelfSigned(it) && !it.checkIssued(it)),
+    );
+    if (issuer === undefined || !last.verify(issuer.publicKey)) return false;
+    if (isSelfSigned(issuer)) return !isSelfSigned(last) || issuer.raw.equals(last.raw);
+    last = issuer;
+  }
+  return false;
+}
+
+function isSelfSigned(it: X509Certificate): boolean {
+  return it.verify(it.publicKey);
+}
+
+/** `ca.crt`, and the intermediate CAs of `tls.crt` that lead to it. */
+function clientCasOf(secret: Readonly<Record<string, string>>): { ca?: string } {
+  let cas: readonly X509Certificate[] = [];
+  try {
+    const trusted = certificatesOf(secret, 'ca.crt');
+    if (trusted.filter(isSelfSigned).length > 0) cas = trusted;
+    const given = certificatesOf(secret, 'tls.crt').filter((it) => it.ca);
+    cas = [...cas, ...given.flatMap((it) => chainOf(it, given, trusted))];
+  } catch {
+    // What was read before the damage counts. The caller reports the first problem of the Secret.
+  }
+  return cas.length === 0 ? {} : { ca: mergeBundles(cas.join(''), '') };
 }
 
 function readServerCertificate(
@@ -84,10 +140,13 @@ function readServerCertificate(
     const message = `has a certificate that is not valid for ${missing.join(', ')}`;
     throw new Unusable(message, 'CertificateNameMissing');
   }
+  const certificate = [leaf, ...chain.slice(1, -1)].join('');
+  const own = (chain.length > 1 ? chain.slice(1) : chain).join('');
+  const all = mergeBundles(trusted.join(''), own);
   return {
-    certificate: [leaf, ...chain.slice(1, -1)].join(''),
+    certificate,
     key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    ca: [...new Set([...trusted, ...chain.slice(1)].map(String))].join(''),
+    ca: isVerifiedBy({ certificate, ca: own }, all, nowMs) ? all : mergeBundles(own, all),
     expires: new Date(Math.min(...chain.map((it) => it.validToDate.getTime()))).toISOString(),
   };
 }
@@ -130,7 +189,6 @@ function chainOf(
   given: readonly X509Certificate[],
   trusted: readonly X509Certificate[],
 ): readonly X509Certificate[] {
-  const isSelfSigned = (it: X509Certificate): boolean => it.verify(it.publicKey);
   // A renewed CA can stand beside its expired predecessor.
   const latestFirst = (a: X509Certificate, b: X509Certificate): number =>
     b.validToDate.getTime() - a.validToDate.getTime();

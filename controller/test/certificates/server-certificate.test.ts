@@ -50,7 +50,7 @@ test('damaged files never throw and never appear in a message', async () => {
     const changed =
       good[name].slice(0, at) + text + good[name].slice(at + Math.max(1, text.length));
     const result = await check({ [name]: changed });
-    assert.doesNotMatch(result.message ?? result.ca, /PRIVATE KEY/);
+    assert.doesNotMatch(`${result.message} ${result.ca}`, /PRIVATE KEY/);
   });
   await fc.assert(property, { seed: 28, numRuns: 150 });
 });

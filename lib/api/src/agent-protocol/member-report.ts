@@ -299,7 +299,16 @@ const memberReportSchema = Type.Object({
   nextPasswordSet: Type.Optional(text),
   binlogEndpoint: Type.Optional(binlogEndpointReportSchema),
   /** The certificates and the mode in use. Absent: the agent cannot reload certificates. */
-  tls: Type.Optional(Type.Object({ revision: text, required: flag })),
+  tls: Type.Optional(
+    Type.Object({
+      revision: text,
+      required: flag,
+      /** When the certificate that mysqld presents expires (RFC 3339). */
+      expires: Type.Optional(text),
+      /** The revision that mysqld rejects. */
+      refused: Type.Optional(Type.Object({ revision: text, cause: text })),
+    }),
+  ),
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   capabilities: Type.Optional(Type.Array(text)),
   /** Null: it has no restore. Absent: the agent cannot restore. */

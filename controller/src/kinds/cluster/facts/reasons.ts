@@ -64,6 +64,8 @@ export const CONTROLLER_REASONS = Object.freeze({
   certificateKeyMismatch: 'CertificateKeyMismatch',
   certificateNameMissing: 'CertificateNameMissing',
   certificateInvalid: 'CertificateInvalid',
+  certificateRefused: 'CertificateRefused',
+  certificateAmbiguous: 'CertificateAmbiguous',
   /** MaintenancePending, ConfigApplied, PendingRestart, PrimaryPlaced. */
   waitingForWindow: 'WaitingForWindow',
   /** MaintenancePending. */

@@ -2,7 +2,7 @@
  * Replaces the operator's CA of a cluster. `tls/plan.ts` takes the steps; this tracks them. Pure.
  */
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
-import { rotationIdOf, rotationProgress } from '../tls/state.ts';
+import { REFUSAL_REMEDY, rotationIdOf, rotationProgress } from '../tls/state.ts';
 import { RETRY_HINT } from './checks.ts';
 import type { Operation, RequestOf } from './operation.ts';
 import { ended, withMessage } from './record.ts';
@@ -19,6 +19,10 @@ export const rotateCa: Operation<RequestOf<'rotate-ca'>> = {
   start: () => ({ message: 'Creating a new CA.' }),
   poll(record, _request, input) {
     const { tls, nowMs } = input;
+    if (tls.refusal !== null) {
+      const message = `${tls.refusal} ${REFUSAL_REMEDY} A rotation that has begun then continues by itself.`;
+      return ended(record, 'Failed', message, input);
+    }
     const progress = rotationProgress(tls, nowMs);
     if (progress !== null) return withMessage(record, progress);
     if (tls.authority[STATE_KEYS.rotation] !== rotationIdOf(record)) return record;

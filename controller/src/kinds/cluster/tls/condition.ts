@@ -3,13 +3,20 @@ import {
   binlogServiceName,
   type CompleteMysqlCluster,
   certManagerName,
+  PEER_CA_FILE,
   recordOf,
   serverSecretName,
+  tlsSecretName,
 } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
-import { isValidFor } from '../../../certificates/server-certificate.ts';
-import { servedCertificate } from '../../../certificates/server-step.ts';
+import {
+  isExpiring,
+  isValidFor,
+  isVerifiedBy,
+  type ServerCertificate,
+} from '../../../certificates/server-certificate.ts';
+import { needsExchange, refusalOf, servedCertificate } from '../../../certificates/server-step.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
@@ -17,7 +24,7 @@ import type { Observation } from '../observation.ts';
 import type { TlsPlan } from './plan.ts';
 import { storedSettings } from './settings.ts';
 import type { ServerSource } from './source.ts';
-import { rotationProgress } from './state.ts';
+import { REFUSAL_REMEDY, rotationProgress } from './state.ts';
 
 /** @param cluster null while its spec is not in force */
 export function tlsStatus(
@@ -34,28 +41,17 @@ function conditionsOf(
   plan: TlsPlan,
 ): readonly ConditionDraft[] {
   const { authority, behind, unable } = plan;
-  const { name, namespace = 'default' } = observation.cluster.metadata;
+  const { name } = observation.cluster.metadata;
   const { serverSource: source, reports } = observation;
   const tls = cluster?.spec.tls;
   const rotation = rotationProgress(plan, observation.nowMs);
-  if (tls === undefined && authority[STATE_KEYS.settings] === undefined && rotation === null)
-    return [];
-  const draftOf = (status: ConditionDraft['status'], reason: string, message: string) => [
-    { type: 'CertificatesReady', status, reason, message } as const,
-  ];
-  const served = servedCertificate(authority);
-  const inUse =
-    served === null
-      ? "mysqld presents a certificate of the operator's CA."
-      : `mysqld presents a certificate that is valid until ${served.expires}.`;
-  const settings = storedSettings(authority);
-  if (source !== undefined && 'reason' in source.found) {
-    const more = settings.certManager === undefined ? '' : ` ${issuance(name, source)}`;
-    const message = `The Secret ${source.secretName} ${source.found.message}.${more} Meanwhile, ${inUse}`;
-    return draftOf('False', source.found.reason, message);
-  }
+  const isDefault = tls === undefined && authority[STATE_KEYS.settings] === undefined;
+  if (isDefault && rotation === null && plan.refusal === null) return [];
+  const failure = failureOf(observation, plan);
+  if (failure !== null) return failure;
   const isRequired = tls?.mode === 'required';
-  if (unable.length > 0 && (isRequired || serverSecretName(name, settings) !== null)) {
+  const hasSecret = serverSecretName(name, storedSettings(authority)) !== null;
+  if (unable.length > 0 && (isRequired || hasSecret)) {
     const message = `The agent of ${unable.join(', ')} is too old to apply spec.tls: restart the members (kubectl radondb restart ${name}).`;
     return draftOf('False', R.tlsNeedsRestart, message);
   }
@@ -63,23 +59,91 @@ function conditionsOf(
     const hasOtherMode = cluster !== null && report?.tls?.required === !isRequired;
     return hasOtherMode || (report !== null && behind.includes(member)) ? [member] : [];
   });
-  const isServed = source === undefined || isSame(source.found, served);
+  const isServed =
+    source === undefined ||
+    wantedOf(observation)?.certificate === servedCertificate(authority)?.certificate;
   const hasMode = !isRequired || [...reports.values()].every((it) => it?.tls?.required !== false);
   if (rotation !== null && isServed && hasMode) return draftOf('True', R.rotatingCa, rotation);
-  if (pending.length > 0 || !isServed || plan.actions.length > 0) {
-    const names = [...new Set([...pending, ...behind])].join(', ') || 'the members';
-    return draftOf('False', R.applyingTls, `Waiting for ${names} to load the new TLS settings.`);
+  if (pending.length > 0 || !isServed || plan.actions.length > 0)
+    return draftOf('False', R.applyingTls, waitingFor(observation, plan, pending));
+  const gap = gapOf(observation, plan);
+  if (gap !== null) return gap;
+  const silent = unconfirmed(observation, behind).join(', ');
+  if (silent === '') return draftOf('True', R.certificatesCurrent, inUse(observation, plan));
+  const message = `There is no answer from ${silent}, so their certificates are unknown.`;
+  return draftOf('Unknown', R.certificatesUnconfirmed, message);
+}
+
+function draftOf(
+  status: ConditionDraft['status'],
+  reason: string,
+  message: string,
+): ConditionDraft[] {
+  return [{ type: 'CertificatesReady', status, reason, message }];
+}
+
+/** What waiting does not resolve. */
+function failureOf(observation: Observation, plan: TlsPlan): ConditionDraft[] | null {
+  const { serverSource: source, reports, nowMs } = observation;
+  const { name } = observation.cluster.metadata;
+  const meanwhile = `Meanwhile, ${inUse(observation, plan)}`;
+  if (source !== undefined && 'reason' in source.found) {
+    const more = storedSettings(plan.authority).certManager ? ` ${issuance(name, source)}` : '';
+    const message = `The Secret ${source.secretName} ${source.found.message}.${more} ${meanwhile}`;
+    return draftOf('False', source.found.reason, message);
   }
-  // The certificate stays in use, because all other clients can verify it.
+  const wanted = wantedOf(observation);
+  const refusal = plan.refusal ?? (wanted && refusalOf(plan.authority, wanted, nowMs));
+  if (refusal !== null)
+    return draftOf('False', R.certificateRefused, `${refusal} ${REFUSAL_REMEDY} ${meanwhile}`);
+  const late = [...reports].find(([, it]) => isExpiring(it?.tls?.expires ?? '', nowMs));
+  if (late === undefined) return null;
+  const message = `${late[0]} still presents a certificate that is valid only until ${late[1]?.tls?.expires}. If that lasts, its pod does not get the changes of the Secret ${tlsSecretName(name)}: delete the pod.`;
+  return draftOf('False', R.certificateExpired, message);
+}
+
+/** The certificate stays in use, because all other clients can verify it. */
+function gapOf(observation: Observation, { authority }: TlsPlan): ConditionDraft[] | null {
+  const { name, namespace = 'default' } = observation.cluster.metadata;
+  const [source, served] = [observation.serverSource, servedCertificate(authority)];
+  if (source === undefined || served === null) return null;
   const binlogHost = `${binlogServiceName(name)}.${namespace}.svc`;
-  if (source && served && settings.binlogEndpoint && !isValidFor(served, binlogHost)) {
+  if (storedSettings(authority).binlogEndpoint && !isValidFor(served, binlogHost)) {
     const message = `The certificate in the Secret ${source.secretName} is not valid for ${binlogHost}, so binlog consumers that verify the host name cannot connect. Add that name to the certificate. Other clients are not affected.`;
     return draftOf('False', R.certificateNameMissing, message);
   }
-  const silent = unconfirmed(observation, behind).join(', ');
-  if (silent === '') return draftOf('True', R.certificatesCurrent, inUse);
-  const message = `There is no answer from ${silent}, so their certificates are unknown.`;
-  return draftOf('Unknown', R.certificatesUnconfirmed, message);
+  // The bundle of the other site has that site's CAs first.
+  const theirs = (authority[PEER_CA_FILE] ?? '') + served.ca;
+  if (isVerifiedBy(served, theirs, observation.nowMs)) return null;
+  const message = `A root certificate of the other site has the same subject as that of this site, so clients that use the other site's CA bundle cannot verify this site. Give both sites the same root certificate, or roots with different subjects.`;
+  return draftOf('False', R.certificateAmbiguous, message);
+}
+
+function waitingFor(observation: Observation, plan: TlsPlan, pending: readonly string[]): string {
+  const names = [...new Set([...pending, ...plan.behind])].join(', ') || 'the members';
+  const silent = plan.behind.filter((it) => observation.reports.get(it) === null).join(', ');
+  const wanted = wantedOf(observation);
+  return [
+    `Waiting for ${names} to load the new TLS settings.`,
+    silent !== '' && `There is no answer from ${silent}, and a change of CA needs every member.`,
+    wanted !== null &&
+      needsExchange(plan.authority, wanted, observation.nowMs) &&
+      "The new root certificate has the same name as the previous one, so the members present a certificate of the operator's CA until applications have had time to get the new bundle.",
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+/** A member that has not loaded the Secret presents an earlier certificate than the published one. */
+function inUse({ reports }: Observation, { authority }: TlsPlan): string {
+  const served = servedCertificate(authority);
+  if (served === null) return "mysqld presents a certificate of the operator's CA.";
+  const presented = [...reports.values()].flatMap((it) => it?.tls?.expires ?? []);
+  return `mysqld presents a certificate that is valid until ${[served.expires, ...presented].sort()[0]}.`;
+}
+
+function wantedOf({ serverSource: source }: Observation): ServerCertificate | null {
+  return source !== undefined && 'certificate' in source.found ? source.found : null;
 }
 
 /** A member with an expired certificate cannot answer. One that only restarts changes nothing. */
@@ -88,10 +152,6 @@ function unconfirmed(observation: Observation, behind: readonly string[]): reado
   const reason = storedReason(observation, 'CertificatesReady');
   const isKnown = reason === R.certificatesCurrent && [...reports.values()].some(Boolean);
   return isKnown ? [] : behind.filter((member) => reports.get(member) === null);
-}
-
-function isSame(found: ServerSource['found'], served: ReturnType<typeof servedCertificate>) {
-  return 'certificate' in found && found.certificate === served?.certificate;
 }
 
 function issuance(cluster: string, { certificate }: ServerSource): string {

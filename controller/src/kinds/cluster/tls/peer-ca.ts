@@ -16,8 +16,10 @@ export function peerCaOf(
 ): string {
   if (cluster !== null && cluster.spec.sites === undefined) return '';
   // During a rotation, members can hear different bundles from the members of the other site.
-  const heard = [...reports.values()].flatMap((it) => splitBundle(it?.link?.peerProfile?.ca));
+  const bundles = [...reports.values()].map((it) => it?.link?.peerProfile?.ca ?? '');
+  // Each keeps its order, which decides between CAs of the same name.
+  const heard = bundles.sort().flatMap((it) => splitBundle(it));
   // One damaged certificate would make clients reject the whole bundle.
   const usable = [...new Set(heard)].filter((it) => readCertificate(it, undefined) !== null);
-  return usable.length === 0 ? (authority[PEER_CA_FILE] ?? '') : usable.sort().join('');
+  return usable.length === 0 ? (authority[PEER_CA_FILE] ?? '') : usable.join('');
 }

@@ -8,7 +8,7 @@ import {
   serverSecretName,
   tlsSecretName,
 } from '@radondb/api';
-import { objectKey, secretTexts } from '@radondb/kube/clusters';
+import { objectKey, type SecretTexts, secretTexts } from '@radondb/kube/clusters';
 import {
   type Cluster,
   certificatesDigest,
@@ -18,11 +18,9 @@ import {
 } from '../../../certificates/certificates.ts';
 import { type CertificateDecision, isUpToDate } from '../../../certificates/decide.ts';
 import {
-  decideServer,
-  type ServerStep,
+  changesCertificate,
+  type ServerFacts,
   serverChanges,
-  targetOf,
-  type WantedServer,
 } from '../../../certificates/server-step.ts';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { mayIssueCertificates } from '../facts/clocks.ts';
@@ -35,6 +33,9 @@ import { peerCaOf } from './peer-ca.ts';
 import { planPublication } from './publish.ts';
 import { formatSettings, storedSettings, type TlsSettings } from './settings.ts';
 import { rotationIdOf, type TlsState, tlsStateOf } from './state.ts';
+
+/** A kubelet refreshes a mounted ConfigMap within 90 seconds. A local cluster writes it at once. */
+const PROPAGATION_MS = { kubelet: 120_000, local: 5_000 } as const;
 
 export interface TlsPlan extends TlsState, FeaturePlan {
   readonly actions: readonly Action[];
@@ -53,7 +54,7 @@ export function planTls(
   const files = secretTexts(observation, tlsSecretName(name));
   const state = tlsStateOf(observation, members);
   const podRevision = authority?.[STATE_KEYS.podRevision] ?? certificatesDigest(files ?? {});
-  const isBusy = state.behind.length > state.outdated.length;
+  const isBusy = state.behind.length > state.outdated.length && state.refusal === null;
   // Running members trust no other CA, so a new one waits until they stop (stages/conflicts.ts).
   const mayNotCreate = cluster === null || nonTerminatingNames(observation, 'Pod').length > 0;
   if (members.length === 0 || (authority === null && mayNotCreate))
@@ -77,13 +78,13 @@ export function planTls(
   });
   const settingsText = formatSettings(settings);
   const isStored = settingsText === (authority?.[STATE_KEYS.settings] ?? '');
-  // The observation shows the source of the stored settings.
-  const wanted = isStored
-    ? wantedServer(observation, serverSecretName(name, settings))
-    : 'last-good';
-  const target = targetOf(state.authority, wanted, observation.nowMs);
-  const isLoaded = !decision.writeBundle && state.behind.length + state.unable.length === 0;
-  const server = decideServer(state.authority, target, isLoaded);
+  const server = serverChanges(state.authority, {
+    ...loadingOf(state, decision),
+    // The observation shows the source of the stored settings.
+    found: isStored ? foundOf(observation, serverSecretName(name, settings)) : undefined,
+    propagationMs: PROPAGATION_MS[observation.operator.isSingleMachine ? 'local' : 'kubelet'],
+    nowMs: observation.nowMs,
+  });
   const owner = ownerOf(observation, cluster);
   const peerCa = peerCaOf(observation, cluster, state.authority);
   const renewal: Action = {
@@ -94,14 +95,15 @@ export function planTls(
     changes: {
       [STATE_KEYS.settings]: settingsText,
       [PEER_CA_FILE]: peerCa,
-      ...serverChanges(state.authority, target, server),
+      ...server,
     },
     pods: podFacts(observation, members)
       .filter((pod) => observation.reports.get(pod.name)?.tls === undefined)
       .map(({ uid }) => uid),
   };
   const hasNewPeerCa = peerCa !== (state.authority[PEER_CA_FILE] ?? '');
-  const isDue = !isUpToDate(decision) || !isStored || server !== 'keep' || hasNewPeerCa;
+  const isDue =
+    !isUpToDate(decision) || !isStored || Object.keys(server).length > 0 || hasNewPeerCa;
   return {
     ...state,
     actions:
@@ -126,11 +128,17 @@ function wantedSettings({ spec }: CompleteMysqlCluster, state: TlsState): TlsSet
   };
 }
 
-function wantedServer({ serverSource }: Observation, secretName: string | null): WantedServer {
-  if (secretName === null) return null;
-  return serverSource === undefined || 'reason' in serverSource.found
-    ? 'last-good'
-    : serverSource.found;
+function foundOf({ serverSource }: Observation, secretName: string | null): ServerFacts['found'] {
+  return secretName === null ? null : serverSource?.found;
+}
+
+/** The reports say nothing about certificates that are not in the members' Secret yet. */
+function loadingOf(
+  { behind, unable, refusal }: TlsState,
+  { writeBundle }: CertificateDecision,
+): Pick<ServerFacts, 'isSettled' | 'refusal'> {
+  if (writeBundle) return { isSettled: false, refusal: null };
+  return { isSettled: behind.length + unable.length === 0, refusal };
 }
 
 function requestedRotation(observation: Observation): Rotation | undefined {
@@ -155,12 +163,12 @@ function ownerOf(observation: Observation, cluster: CompleteMysqlCluster | null)
   return { name, namespace, uid, storage: { size: '', className: null, reclaimPolicy } };
 }
 
-function eventsOf({ authority, leaves }: CertificateDecision, server: ServerStep): Action[] {
+function eventsOf({ authority, leaves }: CertificateDecision, server: SecretTexts): Action[] {
   const notes = [
     ...(leaves.length > 0 || authority !== 'keep'
       ? [`${leaves.length} certificates issued; authority: ${authority}`]
       : []),
-    ...(server === 'serve' ? ['mysqld changes to another server certificate'] : []),
+    ...(changesCertificate(server) ? ['mysqld changes to another server certificate'] : []),
   ];
   return notes.map((note) => ({
     do: 'event',

@@ -21,7 +21,12 @@ export interface TlsState {
   readonly unable: readonly string[];
   /** Those of `unable` that must be restarted, because their certificates have changed. */
   readonly outdated: readonly string[];
+  /** A sentence on a member whose mysqld rejects the current certificates, so waiting is useless. */
+  readonly refusal: string | null;
 }
+
+export const REFUSAL_REMEDY =
+  "Replace the certificate or CA that the member's error log names, or correct the clock of its node.";
 
 export function tlsStateOf(observation: Observation, members: readonly string[]): TlsState {
   const cluster = observation.cluster.metadata.name;
@@ -37,8 +42,14 @@ export function tlsStateOf(observation: Observation, members: readonly string[])
       ? outdated.includes(pod)
       : reportOf(pod.name)?.tls?.revision !== (files[TLS_FILES.revision] ?? ''),
   );
+  const refusals = pods.flatMap(({ name }) => {
+    const refused = reportOf(name)?.tls?.refused;
+    if (refused === undefined || refused.revision !== files[TLS_FILES.revision]) return [];
+    return [`The mysqld of ${name} rejects the new certificates: ${refused.cause}.`];
+  });
   return {
     authority,
+    refusal: refusals[0] ?? null,
     behind: [...behind.map(({ name }) => name), ...proxiesBehind(observation)],
     unable: unable.map(({ name }) => name),
     outdated: outdated.map(({ name }) => name),
