@@ -78,7 +78,7 @@ test('an inverted and widened update decodes to the swapped rows', async () => {
   await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
-test('the pieces of a large event have its head and its rows, with any row image', () => {
+test('the pieces of a large event have its head and its rows, with any row image', async () => {
   const { WRITE_ROWS, UPDATE_ROWS, DELETE_ROWS, TABLE_MAP } = EVENT_TYPE;
   const width = 9;
   const head = Buffer.from([7, 0, 0, 0, 0, 0, 1, 0]);
@@ -112,7 +112,7 @@ test('the pieces of a large event have its head and its rows, with any row image
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 test('a picked transaction is read from any chunks, and its checksums are verified', async () => {
