@@ -2,6 +2,7 @@
 
 import { escapeLines } from '@radondb/api/logs';
 import { messageOf } from '@radondb/runtime';
+import { decodeText, encodingOf } from '@radondb/runtime/text';
 import {
   type CreateNodeOptions,
   Document,
@@ -20,16 +21,13 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   [/^```/, 'is a Markdown fence: remove it'],
 ];
 
-/** Windows PowerShell writes UTF-16 with a byte order mark. @throws UsageError for other bytes */
+/** @throws UsageError if the bytes are neither UTF-8 nor UTF-16 */
 export function decodeYaml(path: string, bytes: Buffer): string {
-  const mark = bytes.subarray(0, 2).toString('hex');
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[mark] ?? 'utf-8';
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return decodeText(bytes, { fatal: true });
   } catch (cause) {
-    throw new UsageError(`${path} is not valid ${encoding.toUpperCase()}: save it as UTF-8`, {
-      cause,
-    });
+    const encoding = encodingOf(bytes).toUpperCase();
+    throw new UsageError(`${path} is not valid ${encoding}: save it as UTF-8`, { cause });
   }
 }
 

@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { rootCertificates } from 'node:tls';
 import { markFailed } from '../../lib/backup/src/backups/marks.ts';
 import { aJob, aManifest, idOf, storeBackup } from '../../lib/backup/test/backups/a-backup.ts';
+import { withStore } from '../src/store/open.ts';
 import { runCli } from './run-cli.ts';
 
 /** shop/demo has the backups 1 and 2, and other/demo is a copy of it. */
@@ -58,6 +60,14 @@ test('a backup is deleted only if it is named without doubt and no restore reads
     ['other', idOf(1), idOf(2)],
     ['shop', idOf(2)],
   ]);
+});
+
+test('a file that a variable names can be UTF-16', async (t) => {
+  const file = join((await aJob(t)).store.description, 'ca.pem');
+  await writeFile(file, `\ufeff${rootCertificates[0]}`, 'utf16le');
+  const options = { store: 's3://b', endpoint: 'https://127.0.0.1:1', pathStyle: true };
+  const env = { AWS_CA_BUNDLE: file, AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' };
+  assert.equal(await withStore(options, env, async () => 'opened'), 'opened');
 });
 
 test('wrong options are named', async (t) => {

@@ -1,6 +1,8 @@
 /** Reads the script of `spec.initSql`, and decides how an interrupted run continues. Pure. */
+
 import { createHash } from 'node:crypto';
 import { InputError, rejectClientCommand, Splitter } from '@radondb/mysql/sql';
+import { decodeText } from '@radondb/runtime/text';
 
 export interface Statement {
   readonly text: string;
@@ -38,9 +40,8 @@ export function parseScript(file: Uint8Array): readonly Statement[] {
 }
 
 function decode(file: Uint8Array): string {
-  const encoding = file[0] === 0xff ? 'utf-16le' : file[0] === 0xfe ? 'utf-16be' : 'utf-8';
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(file);
+    return decodeText(file, { fatal: true });
   } catch {
     throw new InputError('The script is not UTF-8 text.');
   }

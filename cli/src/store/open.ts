@@ -1,4 +1,5 @@
 /** Opens the store that `--store` names, without a cluster or a Kubernetes API. */
+
 import { readFile } from 'node:fs/promises';
 import {
   CREDENTIAL_FILES,
@@ -8,6 +9,7 @@ import {
 } from '@radondb/api/backup';
 import { openStore, type Store, StoreError } from '@radondb/backup/store';
 import { messageOf } from '@radondb/runtime';
+import { decodeText } from '@radondb/runtime/text';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 
 export interface StoreOptions {
@@ -122,7 +124,7 @@ async function readNamedFile(
 ): Promise<string | undefined> {
   const file = env[variable];
   if (!file) return undefined;
-  return await readFile(file, 'utf8').catch((error: unknown) => {
+  return await readFile(file).then(decodeText, (error: unknown) => {
     throw new UsageError(`Cannot read ${variable}: ${messageOf(error)}`);
   });
 }

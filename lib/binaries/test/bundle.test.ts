@@ -21,7 +21,10 @@ import { AGENT_PROGRAMS, bundleProgram, writeBundles } from '../src/bundle/index
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 it('initializes every module that the bundle of the agent contains', async () => {
-  const code = String((await bundleProgram(ROOT, AGENT_PROGRAMS[0])).code);
+  const { code: bytes, packages } = await bundleProgram(ROOT, AGENT_PROGRAMS[0]);
+  const code = String(bytes);
+  // The project's own version, and the one that mysql2 and express share.
+  assert.ok(packages.filter((it) => it.endsWith('/iconv-lite')).length <= 2, String(packages));
   const namesOf = (pattern) => new Set(code.matchAll(pattern).map(([, name]) => name));
   // esbuild wraps each module that a dynamic import reaches in a function.
   const wrapped = namesOf(/(init_\w+)=\s*__esm/g);

@@ -2,10 +2,10 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeOf, messageOf } from '@radondb/runtime';
+import { decodeText } from '@radondb/runtime/text';
 import type { Decrypter, Encrypter } from 'age-encryption';
 import { BackupError } from '../errors.ts';
 import type { Chunks } from '../store/store.ts';
-import { decodeText } from '../store/text-file.ts';
 
 /** The first bytes of every age file. */
 export const AGE_MAGIC = Buffer.from('age-encryption.org/');

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StoreAccess } from '@radondb/api/backup';
 import { codeOf } from '@radondb/runtime';
+import { decodeText } from '@radondb/runtime/text';
 import { StoreError } from './store.ts';
-import { decodeText } from './text-file.ts';
 
 /** A key's value without the byte order mark and line ending that editors add; empty if absent. */
 export type Secret = (key: string) => Promise<string>;

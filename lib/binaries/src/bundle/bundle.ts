@@ -1,4 +1,5 @@
 /** The bundler configuration for images and local clusters. */
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Metafile, Plugin } from 'esbuild';
@@ -35,6 +36,17 @@ const SDK_FILES: Plugin = {
   },
 };
 
+/** npm installs iconv-lite 0.7 once for each of mysql2, body-parser and raw-body. It has 500 kB. */
+const ONE_ICONV: Plugin = {
+  name: 'one-iconv',
+  setup(builder) {
+    builder.onResolve({ filter: /^iconv-lite$/ }, ({ path, kind, importer }) => {
+      if (kind !== 'require-call') return undefined;
+      return { path: createRequire(createRequire(importer).resolve('mysql2')).resolve(path) };
+    });
+  },
+};
+
 /** Bundles a program with all that it imports into one JavaScript file. */
 export async function bundleProgram(root: string, program: Program): Promise<Bundle> {
   const { build } = await import('esbuild');
@@ -50,6 +62,7 @@ export async function bundleProgram(root: string, program: Program): Promise<Bun
     target: 'node26',
     conditions: ['@radondb/source'],
     plugins: [
+      ONE_ICONV,
       ...(root.includes('/node_modules/') ? [WORKSPACES] : []),
       ...(program.provides === undefined ? [SDK_FILES] : []),
     ],

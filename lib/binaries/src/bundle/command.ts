@@ -19,7 +19,16 @@ export interface CommandBundle {
 }
 
 /** Every command loads these. Other packages are loaded from node_modules when they are needed. */
-const BUNDLED = ['ajv', 'commander', 'croner', 'prom-client', 'tar-stream', 'typebox', 'yaml'];
+const BUNDLED = [
+  'ajv',
+  'commander',
+  'croner',
+  'iconv-lite',
+  'prom-client',
+  'tar-stream',
+  'typebox',
+  'yaml',
+];
 
 export async function bundleCommand(root: string): Promise<CommandBundle> {
   const { build, stop, transform } = await import('esbuild');

@@ -1,4 +1,5 @@
 /** Resolves the source that a restore names into the settings that an agent needs to read it. */
+
 import {
   hasForeignHistory,
   type MysqlCluster,
@@ -8,6 +9,7 @@ import {
 import type { RestoreSource } from '@radondb/api/agent-protocol';
 import { CA_FILE, CREDENTIAL_FILES } from '@radondb/api/backup';
 import { type Backup, credentialsSecretOf, type RestoreFrom } from '@radondb/api/v1';
+import { decodeText } from '@radondb/runtime/text';
 import { isNotFound } from '../client/api-error.ts';
 import type { KubeObject, Resource } from '../kube-object.ts';
 import type { KubeReader } from '../ports.ts';
@@ -133,6 +135,5 @@ export async function withSecrets(
 
 /** PowerShell saves text as UTF-16. */
 export function decodeSecretValue(base64: string): string {
-  const bytes = Buffer.from(base64, 'base64');
-  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+  return decodeText(Buffer.from(base64, 'base64'));
 }

@@ -2,6 +2,8 @@
  * Where MySQL's quoted strings and comments end. All SQL text that is tokenized is a byte string
  * (one character per byte, Node's "latin1"), so that binary data passes through unchanged.
  */
+import { decodeText } from '@radondb/runtime/text';
+import { InputError } from './input-error.ts';
 
 /** The session settings that change how the server reads a statement. */
 export interface Dialect {
@@ -95,25 +97,33 @@ export function endOfLine(text: string, at: number): number {
   return newline < 0 ? -1 : newline + 1;
 }
 
-/** The WHATWG labels of MySQL's character sets, where they differ. */
-const LABELS: Readonly<Record<string, string>> = {
-  cp932: 'sjis',
-  ujis: 'euc-jp',
-  eucjpms: 'euc-jp',
-  euckr: 'euc-kr',
-  koi8r: 'koi8-r',
-  koi8u: 'koi8-u',
-  latin7: 'iso-8859-13',
-  tis620: 'tis-620',
+/** The library's names for MySQL's character sets, where they differ. MySQL reads binary names as UTF-8. */
+const ENCODINGS: Readonly<Record<string, string>> = {
+  binary: 'utf8',
+  eucjpms: 'eucjp',
+  hp8: 'hproman8',
+  latin1: 'cp1252',
+  macce: 'maccenteuro',
+  ujis: 'eucjp',
+  utf8mb3: 'utf8',
+  utf8mb4: 'utf8',
 };
 
-/** Bytes in the session's character set as text. The result owns its memory. */
+/**
+ * Bytes in the session's character set as text. The result owns its memory.
+ * @throws InputError for other text than ASCII in an unknown character set
+ */
 export function decode(bytes: string, { charset }: Dialect): string {
   const buffer = Buffer.from(bytes, 'latin1');
-  if (charset.startsWith('utf8')) return buffer.toString();
+  const encoding = ENCODINGS[charset] ?? charset;
+  // swe7 has letters in the place of some ASCII punctuation.
+  const notAscii = charset === 'swe7' ? /[[-^{-\xff]/ : /[\x80-\xff]/;
+  if (encoding === 'utf8' || !notAscii.test(bytes)) return buffer.toString();
   try {
-    return new TextDecoder(LABELS[charset] ?? charset).decode(buffer);
+    return decodeText(buffer, { encoding });
   } catch {
-    return buffer.toString();
+    throw new InputError(
+      `Only ASCII text is supported in the character set ${charset}. Use utf8mb4, for example with mysqldump --default-character-set=utf8mb4.`,
+    );
   }
 }

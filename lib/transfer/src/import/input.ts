@@ -1,7 +1,9 @@
 /** Turns a file or standard input into SQL bytes: decompresses gzip and converts UTF-16. */
+
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { InputError } from '@radondb/mysql/sql';
+import { InputError, toBytes } from '@radondb/mysql/sql';
+import { decoderOf, encodingOf } from '@radondb/runtime/text';
 
 export interface Input {
   /** Byte strings. */
@@ -30,11 +32,9 @@ export async function openInput(source: AsyncIterable<Buffer>): Promise<Input> {
       throw new InputError(
         `The input is ${format}. Pipe the output of "${command}" into import, with "-" as the file.`,
       );
-  if (/^(fffe|(?!00)..00..00)/.test(head))
-    return { chunks: fromUtf16(all, 'utf-16le'), isUtf16: true };
-  if (/^(feff|00(?!00)..00..)/.test(head))
-    return { chunks: fromUtf16(all, 'utf-16be'), isUtf16: true };
-  return { chunks: asByteStrings(all), isUtf16: false };
+  const encoding = encodingOf(Buffer.from(head, 'hex'));
+  const isUtf16 = encoding !== 'utf-8';
+  return { chunks: isUtf16 ? fromUtf16(all, encoding) : asByteStrings(all), isUtf16 };
 }
 
 /** The first bytes in hexadecimal, and the whole stream. */
@@ -72,10 +72,10 @@ async function* asByteStrings(source: AsyncIterable<Buffer>): AsyncGenerator<str
 }
 
 async function* fromUtf16(source: AsyncIterable<Buffer>, label: string): AsyncGenerator<string> {
-  const decoder = new TextDecoder(label, { fatal: true });
+  const decoder = decoderOf(label, true);
   const convert = (chunk?: Buffer): string => {
     try {
-      return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined })).toString('latin1');
+      return toBytes((chunk ? decoder.write(chunk) : decoder.end()) ?? '');
     } catch {
       throw new InputError('The UTF-16 text is truncated or damaged.');
     }

@@ -244,3 +244,31 @@ test('data that PowerShell has damaged while saving UTF-16 is refused', () => {
   assert.throws(check("'Zo├½'"), /--result-file/);
   assert.throws(check("_binary 'ÿ'"), /--result-file/);
 });
+
+test('an existing table is recognized in every character set, or the statement is refused', () => {
+  const truncate = (charset, bytes, name) => () => {
+    const { plan } = aPlanner({ objects: [existing('TABLE', name)] });
+    plan(`SET NAMES ${charset}`);
+    plan('TRUNCATE TABLE `other`');
+    plan(`TRUNCATE TABLE \`${bytes}\``);
+  };
+  for (const [charset, bytes, name = 'café'] of [
+    ['latin1', 'caf\xe9\x80', 'café€'],
+    ['binary', 'caf\xc3\xa9'],
+    ['cp850', 'caf\x82'],
+    ['cp852', 'caf\x82'],
+    ['hp8', 'caf\xc5'],
+    ['macce', 'caf\x8e'],
+    ['macroman', 'caf\x8e'],
+    ['ujis', '\xc9\xbd', '表'],
+  ])
+    assert.throws(truncate(charset, bytes, name), /already exists/, charset);
+  for (const [charset, bytes] of [
+    ['dec8', 'caf\xe9'],
+    ['keybcs2', 'caf\x82'],
+    ['swe7', 'caf{'],
+  ]) {
+    assert.throws(truncate(charset, bytes, 'café'), new RegExp(`character set ${charset}`));
+    assert.throws(truncate(charset, 'cafe', 'cafe'), /already exists/);
+  }
+});
