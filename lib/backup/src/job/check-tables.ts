@@ -13,7 +13,7 @@ export async function checkTables(session: Session, report: Report): Promise<num
   for (const [index, { db, name }] of tables.entries()) {
     const table = `${quoteName(String(db))}.${quoteName(String(name))}`;
     report({ phase: 'Checking', message: `Checking table ${index + 1} of ${tables.length}` });
-    // InnoDB ends the server when it reads a corrupt page.
+    // InnoDB crashes when it reads a corrupt page. After a kill, the private server replaces this error.
     const rows = await session.rows(`CHECK TABLE ${table}`).catch((cause: unknown) => {
       const problem = `CHECK TABLE ${table} did not complete: ${messageOf(cause)}`;
       throw new BackupError('BackupDamaged', problem, { cause });

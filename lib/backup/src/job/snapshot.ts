@@ -2,7 +2,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type BackupManifest, type JobTask, snapshotKey } from '@radondb/api/backup';
-import type { Workplace } from '@radondb/mysql/server';
+import { isHostFailure, type Workplace } from '@radondb/mysql/server';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { renameDurably } from '@radondb/runtime/files';
 import { listData } from '../backups/data-archive.ts';
@@ -46,7 +46,7 @@ export async function recordSnapshot(
     'snapshot',
   ).catch((error: unknown) => {
     const isOfData = ['CloneFailed', 'MYSQLD_START'].includes(codeOf(error));
-    throw isOfData ? unusable(messageOf(error)) : error;
+    throw isOfData && !isHostFailure(error) ? unusable(messageOf(error)) : error;
   });
   const entries = await listData(folder);
   const manifest = snapshotManifest(

@@ -1,7 +1,7 @@
 /** The `verify` task for a snapshot: replays the archive onto a copy of it and checks its tables. */
 import { join } from 'node:path';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
-import type { Workplace } from '@radondb/mysql/server';
+import { isHostFailure, type Workplace } from '@radondb/mysql/server';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { followArchive } from '../archiver/chain.ts';
 import { TimelineReader } from '../archiver/timeline-reader.ts';
@@ -56,7 +56,7 @@ export async function verifySnapshot(
   } catch (error) {
     signal.throwIfAborted();
     const [code, message] = [codeOf(error), messageOf(error)];
-    if (OF_THE_BACKUP.includes(code)) return verdict('Failed', message);
+    if (OF_THE_BACKUP.includes(code) && !isHostFailure(error)) return verdict('Failed', message);
     const why = `The archive after the snapshot cannot be replayed. ${message}`;
     if (code === 'KeyInvalid') return verdict('KeyMissing', why);
     if (OF_THE_ARCHIVE.includes(code)) return verdict('ArchiveDamaged', why);

@@ -9,7 +9,7 @@ import {
   VERDICT_FORMAT_VERSION,
 } from '@radondb/api/backup';
 import { containsGtids, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
-import type { Workplace } from '@radondb/mysql/server';
+import { isHostFailure, type Workplace } from '@radondb/mysql/server';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { followArchive } from '../archiver/chain.ts';
 import type { TimelineContent } from '../archiver/lineage.ts';
@@ -61,7 +61,7 @@ export async function verifyBackup(
       );
     }
     if (code === 'KeyInvalid') return verdict('Failed', message);
-    if (!OF_THE_BACKUP.includes(code)) throw error;
+    if (!OF_THE_BACKUP.includes(code) || isHostFailure(error)) throw error;
     // B8: retention must not rely on a damaged backup. The verdict is reported even if this fails.
     const verified = backupFolder(timeline, id) + BACKUP_FILES.verified;
     if (code === 'BackupDamaged') await store.delete(verified, { signal }).catch(() => {});

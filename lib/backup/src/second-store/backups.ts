@@ -44,9 +44,8 @@ export async function copyBackup(pass: Pass, { manifest, verified }: StoredBacku
   await add(BACKUP_FILES.started, asJson({ owner, startedAt }));
   const isRepair = sizes.has(BACKUP_FILES.failed);
   await copyData(pass, manifest, isRepair ? new Map() : sizes).catch(async (error: unknown) => {
-    // A denied request is cheap to repeat, and its cause can be temporary.
-    const isDenied = error instanceof Error && codeOf(error.cause) === 'STORE_DENIED';
-    if (codeOf(error) === 'BackupDamaged' && !isDenied) await add(rejection, new Uint8Array());
+    if (codeOf(error) === 'BackupDamaged' && !isDenied(error))
+      await add(rejection, new Uint8Array());
     throw error;
   });
   if (isRepair) await store.delete(folder + BACKUP_FILES.failed, { signal });
@@ -60,6 +59,11 @@ export async function copyBackup(pass: Pass, { manifest, verified }: StoredBacku
   if (!stored?.equals(json)) await store.put(key, json, { signal });
   await readBackup(store, timeline, id, { signal });
   pass.moved.backups += 1;
+}
+
+/** A denied request is cheap to repeat, and its cause can be temporary. */
+function isDenied(error: unknown): boolean {
+  return error instanceof Error && codeOf(error.cause) === 'STORE_DENIED';
 }
 
 /** Whether a check in the second store has found other bytes than those that were copied. */
@@ -144,7 +148,7 @@ export async function copyVerdict(
     });
   } catch (error) {
     if (!['BackupDamaged', 'STORE_NOT_FOUND'].includes(codeOf(error))) throw error;
-    await store.put(folder + DAMAGED_AT_SOURCE, new Uint8Array(), { signal });
+    if (!isDenied(error)) await store.put(folder + DAMAGED_AT_SOURCE, new Uint8Array(), { signal });
     return;
   }
   await markFailed(store, manifest, COPIED_VERDICT + failure, { signal });

@@ -244,6 +244,19 @@ test('a later failure of a backup is copied only if it is about the copied bytes
   assert.deepEqual(await verdicts(), [false, true]);
 });
 
+test('a denied read only postpones the copy of a later failure', async () => {
+  const { first, second, copy, backup } = aCluster();
+  await copy();
+  await markFailed(first, backup, 'bad', {});
+  first.before = (_method, key) => {
+    if (key === dataOf(backup)) throw new StoreError('STORE_DENIED', 'denied');
+  };
+  await copy();
+  first.before = () => {};
+  await copy();
+  assert.equal((await listBackups(second, TIMELINE)).backups[0].failure, 'In the first store: bad');
+});
+
 test('what the second store has lost is copied again', async () => {
   const { second, copy, backup, keys, restored } = aCluster();
   await copy();

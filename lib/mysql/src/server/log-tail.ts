@@ -33,6 +33,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     /Permission denied|errno: 13|OS error: 13/iu,
     'mysqld cannot access its files: check their owner and permissions.',
   ],
+  [/Cannot allocate memory/u, 'mysqld cannot allocate memory: raise the memory limit.'],
   [/corrupt|checksum mismatch|Assertion failure/iu, DAMAGED],
   // A newer series has begun to upgrade the data, and the member was rolled back.
   [/Invalid MySQL server downgrade/u, DAMAGED],

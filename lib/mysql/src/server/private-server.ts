@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { codeOf } from '@radondb/runtime';
+import { MysqlStatementError } from '../client/errors.ts';
 import type { ServerLogin } from '../client/login.ts';
 import { Sessions } from '../client/sessions.ts';
 import { logSize, readLogTail } from './log-tail.ts';
@@ -14,8 +14,11 @@ import { createStatements, dropTemporaryAccounts, temporaryAccount } from './tem
 
 /** The longest timer. A clone, a recovery or a check of terabytes takes hours. */
 export const UNLIMITED_MS = 2_147_000_000;
-/** How long to wait for the server's exit status after its connection has broken. */
-const EXIT_MS = 2_000;
+/** How long a server may take to answer after an error, and then to write the report of a crash. */
+const [ANSWER_MS, EXIT_MS] = [10_000, 60_000];
+const ER_SERVER_SHUTDOWN = 1053;
+/** How mysqld ends when it is stopped from outside. It handles SIGTERM once it has started. */
+const STOPPED = /^[^\n]*\((SIGKILL|SIGTERM|code 0)\)/;
 
 /** A clone's recipient, and a server that starts on its files, must have the donor's values. */
 export const DATA_SETTINGS = [
@@ -93,6 +96,7 @@ export async function withPrivateServer<T>(
   const target = { host: 'localhost', port: 0, ...account, socketPath };
   const sql = new Sessions(target);
   let child: MysqldProcess | undefined;
+  let isStopping = false;
   try {
     if (options.loadsGrants) await writeFile(initFile, createStatements(account));
     const logStart = await logSize(logFileOf(place));
@@ -119,6 +123,7 @@ export async function withPrivateServer<T>(
     const stop = async (): Promise<void> => {
       const use = { what: 'drop the temporary account', deadlineMs: UNLIMITED_MS, signal };
       if (options.loadsGrants) await sql.use(use, dropTemporaryAccounts);
+      isStopping = true;
       // mysqld waits two seconds for a client that is still connected.
       sql.close();
       running.signal('SIGTERM');
@@ -126,8 +131,9 @@ export async function withPrivateServer<T>(
     };
     return await work({ sql, stop, login: { ...target, tls: { mode: 'Disabled' } } });
   } catch (cause) {
-    if (signal.aborted || !(await isKilled(child, cause))) throw cause;
-    const problem = 'mysqld was killed (SIGKILL), for example because the memory limit was reached';
+    if (signal.aborted || !(await isKilled(isStopping ? undefined : child, sql, cause)))
+      throw cause;
+    const problem = 'mysqld was killed, for example because the memory limit was reached';
     throw Object.assign(new Error(problem, { cause }), { code: 'MYSQLD_KILLED' });
   } finally {
     sql.close();
@@ -137,12 +143,24 @@ export async function withPrivateServer<T>(
   }
 }
 
-/** Unlike a crash, a SIGKILL does not suggest that the data is damaged. */
-async function isKilled(child: MysqldProcess | undefined, error: unknown): Promise<boolean> {
-  if (error instanceof MysqldStartError) return /^[^\n]*\(SIGKILL\)/.test(error.message);
-  if (child === undefined || codeOf(error) !== 'MYSQL_UNREACHABLE') return false;
+/**
+ * Unlike a crash, a signal does not suggest that the data is damaged. Any error can be its effect,
+ * such as a stopped applier or an unfinished CHECK TABLE, so the server is asked after each.
+ */
+async function isKilled(
+  child: MysqldProcess | undefined,
+  sql: Sessions,
+  error: unknown,
+): Promise<boolean> {
+  if (error instanceof MysqldStartError) return STOPPED.test(error.message);
+  if (child === undefined) return false;
+  // A server that shuts down first refuses new connections.
+  sql.reset();
+  const isRefusal = (it: unknown): boolean =>
+    it instanceof MysqlStatementError && it.errno !== ER_SERVER_SHUTDOWN;
+  if (await sql.warm(ANSWER_MS).then(() => true, isRefusal)) return false;
   const exit = await Promise.race([child.exited, sleep(EXIT_MS, null, { ref: false })]);
-  return exit?.signal === 'SIGKILL';
+  return exit === null || STOPPED.test(`(${exit.signal ?? `code ${exit.code}`})`);
 }
 
 function argsOf(place: Workplace, options: ServerOptions): string[] {

@@ -17,3 +17,8 @@ export class MysqldStartError extends Error {
     this.damaged = hint === DAMAGED;
   }
 }
+
+/** Whether mysqld has not started for a known cause other than its data, such as a full disk. */
+export function isHostFailure(error: unknown): boolean {
+  return error instanceof MysqldStartError && error.hint !== null && !error.damaged;
+}
