@@ -1,6 +1,6 @@
 /** The commands that `radondb undo` prints. Pure. */
 import type { UndoResult, UndoRetry } from '@radondb/api/agent-protocol';
-import { quoteName } from '@radondb/mysql/sql';
+import { quoteName, withSuffix } from '@radondb/mysql/sql';
 import { quote } from '../context.ts';
 import { allArguments, selectionArguments, type UndoFlags } from './request.ts';
 
@@ -81,7 +81,7 @@ export function restoreAdvice(
   const alone = (it: Target): string =>
     line(
       flagOf(it),
-      `--as ${quote(nameOf({ schema: `${(it.name ?? it.schema).slice(0, 57)}_before` }))}`,
+      `--as ${quote(nameOf({ schema: withSuffix(it.name ?? it.schema, '_before') }))}`,
     );
   const tables = [...new Set(objects.filter((it) => it.name !== undefined).map(flagOf))];
   const lines =

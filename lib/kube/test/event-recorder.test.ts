@@ -111,6 +111,21 @@ describe('the event recorder', () => {
     await running;
   });
 
+  it('shortens a long name to a valid one', async () => {
+    const created = Promise.withResolvers<string>();
+    const client = {
+      create: async (_resource, event) => created.resolve(event.metadata.name),
+    } as unknown as KubeWriter;
+    const stop = new AbortController();
+    const recorder = createEventRecorder({ client, reasons, ...who, logger: silent });
+    const running = recorder.run(stop.signal);
+    recorder.record(anEvent({ regarding: aStored(`${'a-'.repeat(120)}a`) }));
+    const name = await created.promise;
+    stop.abort();
+    await running;
+    assert.match(name, /^(a-)+a\.[0-9a-f]{16}$/);
+  });
+
   it('never blocks or throws, and drops excess events', () => {
     const dropped: string[] = [];
     const client = {

@@ -89,6 +89,17 @@ for (const [series, ...mode] of [
       await refused(gtid.toUpperCase(), /^already-undone/);
     });
 
+    it('gives the side tables of long names different names that MySQL can store', async () => {
+      const names = [`${'t'.repeat(63)}1`, `${'t'.repeat(63)}2`, '表'.repeat(49)];
+      for (const name of names) await run(`CREATE TABLE \`${name}\` (id INT PRIMARY KEY)`);
+      const inserts = names.map((name, id) => `INSERT INTO \`${name}\` VALUES (${id})`);
+      const gtid = await run('BEGIN', ...inserts, 'COMMIT');
+      const { objects } = await server.undo(gtid, { mode: 'side-tables' });
+      const contents = [];
+      for (const { name } of objects) contents.push(await rows(`\`${name}\``));
+      assert.deepEqual(contents, ['', '0', '', '1', '', '2']);
+    });
+
     it('lists conflicts, and copies the rows into side tables', async () => {
       const gtid = await run('BEGIN', ACCIDENT, 'DELETE FROM t WHERE id = 3', 'COMMIT');
       await run(

@@ -1,6 +1,6 @@
 /** Copies the working tables into ordinary tables beside the originals. */
 import type { ByteConnection } from '@radondb/mysql/client';
-import type { Named } from '@radondb/mysql/sql';
+import { type Named, withSuffix } from '@radondb/mysql/sql';
 import { nameOf } from './changes.ts';
 import { storedColumns, tableExists } from './definition.ts';
 import { existsIn, isIn, listOf, SIDES, type Side, type StagedTable } from './staging.ts';
@@ -43,14 +43,11 @@ interface Copy {
 }
 
 function copiesOf(table: StagedTable, kind: string, number: string): Copy[] {
-  return SIDES.map((side) => {
-    const suffix = `${kind}_${side}_${number}`;
-    return {
-      table,
-      side,
-      name: { schema: table.schema, name: table.name.slice(0, 64 - suffix.length) + suffix },
-    };
-  });
+  return SIDES.map((side) => ({
+    table,
+    side,
+    name: { schema: table.schema, name: withSuffix(table.name, `${kind}_${side}_${number}`) },
+  }));
 }
 
 async function firstExisting(

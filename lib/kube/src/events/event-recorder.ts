@@ -177,7 +177,7 @@ function namespaceOf(booked: BookedEvent): string {
 }
 
 function newName(object: string): string {
-  return `${object.slice(0, NAME_CHARACTERS)}.${randomBytes(8).toString('hex')}`;
+  return `${object.slice(0, NAME_CHARACTERS).replace(/[-.]+$/, '')}.${randomBytes(8).toString('hex')}`;
 }
 
 /** Truncates to at most `bytes` of UTF-8, at a character boundary. */

@@ -1,4 +1,5 @@
 /** Names in SQL and in messages. */
+import { hash } from 'node:crypto';
 import { SYSTEM_SCHEMAS } from '@radondb/api/v1';
 
 export interface Named {
@@ -19,6 +20,20 @@ export function isUserSchema(column: string): string {
 /** `a`.`b` */
 export function quoteName(...parts: string[]): string {
   return parts.map((part) => `\`${part.replaceAll('`', '``')}\``).join('.');
+}
+
+/**
+ * A name for a table or schema. It has at most 64 characters, and its file at most 255 bytes, of
+ * which a special character takes up to five. A name that must be shortened gets a digest.
+ */
+export function withSuffix(name: string, suffix: string): string {
+  const fits = (it: string): boolean =>
+    it.length <= 64 && it.replaceAll(/\W/g, '@0000').length <= 251;
+  if (fits(name + suffix)) return name + suffix;
+  const end = `_${hash('sha256', name).slice(0, 8)}${suffix}`;
+  let stem = name;
+  while (stem !== '' && !fits(stem + end)) stem = stem.slice(0, -1);
+  return stem + end;
 }
 
 /** A string literal that means the same in every SQL mode and character set. */
