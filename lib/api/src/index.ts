@@ -54,6 +54,7 @@ export {
   userReclaimPolicy,
 } from './defaults/mysql-user.ts';
 export * from './defaults/versions.ts';
+export * from './distinguished-name.ts';
 export * from './drill.ts';
 export { parseDurationMs } from './duration.ts';
 export * from './gtid.ts';
@@ -117,6 +118,7 @@ export {
   mysqlDatabaseSchema,
 } from './v1/mysql-database.ts';
 export { type Grant, MYSQL_USER_KIND, type MysqlUser, mysqlUserSchema } from './v1/mysql-user.ts';
+export { checkCertificateNames } from './validate/account-tls.ts';
 export { asWritten } from './validate/as-written.ts';
 export { checkLocal } from './validate/local.ts';
 export { type Manifest, parseManifest, withLocalStore } from './validate/manifest.ts';

@@ -42,7 +42,7 @@ describe('settings', () => {
     [{ sql_mode: 'STRICT_TRANS_TABLE' }, /did you mean STRICT_TRANS_TABLES/],
     [{ max_allowed_packet: '1M' }, /at least 2M/],
     [{ replica_max_allowed_packet: '16M' }, /at least max_allowed_packet \(64M\)/],
-    [{ max_connections: 1 }, /at least 10/],
+    [{ max_connections: 1 }, /at least 25/],
     [{ max_user_connections: 1 }, /0 or at least 20/],
     [{ default_time_zone: 'Europe/Berlim' }, /did you mean Europe\/Berlin/],
     [{ default_time_zone: 'PST' }, /time zone name/],

@@ -61,8 +61,7 @@ const RULES: readonly Rule[] = [
   },
   {
     name: 'max_connections',
-    problem: (text) =>
-      isBelow(text, 10n) ? 'must be at least 10: replicas and clones connect too' : undefined,
+    problem: (text) => (isBelow(text, 10n) ? tooFewConnections(text) : undefined),
   },
   {
     name: 'max_user_connections',
@@ -106,6 +105,17 @@ export function checkWorkable(config: Config, before: Config = {}): readonly Fie
 /** As `checkWorkable`, for what depends on the key type of the operator's certificate. */
 export function checkCiphers(config: Config, before: Config = {}): readonly FieldProblem[] {
   return check([CIPHER_RULE], config, before);
+}
+
+/** As `checkWorkable`, for the values that earlier releases admitted and that a lone member can work with. */
+export function checkConnections(config: Config): readonly FieldProblem[] {
+  const problem = (text: string): string | undefined =>
+    isBelow(text, 25n) && !isBelow(text, 10n) ? tooFewConnections(text) : undefined;
+  return check([{ name: 'max_connections', problem }], config, {});
+}
+
+function tooFewConnections(text: string): string {
+  return `must be at least 25, not ${text}: the agent and the replicas use up to about 20`;
 }
 
 function check(rules: readonly Rule[], config: Config, before: Config): readonly FieldProblem[] {

@@ -20,6 +20,7 @@ export * from './migration.ts';
 export * from './migration-status.ts';
 export * from './monitoring.ts';
 export * from './mysql-cluster.ts';
+export type { NetworkPeer } from './network-policy.ts';
 export * from './primary.ts';
 export * from './privileges.ts';
 export * from './recovery-proof.ts';

@@ -36,10 +36,10 @@ const tlsSchema = Type.Object(
       }),
     ),
     issuer: distinguishedName(
-      'Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA.',
+      'Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA. In RFC 4514 form, that is CN=CA,O=Example,C=DE.',
     ),
     subject: distinguishedName(
-      'Required subject of the client certificate, such as /C=DE/O=Example/CN=app.',
+      'Required subject of the client certificate, such as /C=DE/O=Example/CN=app. In RFC 4514 form, that is CN=app,O=Example,C=DE.',
     ),
   },
   {

@@ -1,5 +1,7 @@
-import { isIP, isIPv4 } from '../ip.ts';
+import { canonicalNetwork, isIP, isIPv4 } from '../ip.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import type { MysqlUser } from '../v1/mysql-user.ts';
+import { forbidden } from './problems.ts';
 import type { UserRule } from './rule.ts';
 
 /** Rejects hosts that pass the schema's pattern but can never match a client. */
@@ -10,6 +12,23 @@ export const checkHosts: UserRule = ({ spec: { hosts } }) =>
       ? []
       : [{ field: `spec.hosts[${index}]`, reason: 'FieldValueInvalid', message: wrong }];
   });
+
+/** MySQL masks only the address of the client, and ignores an empty mask. */
+export function checkHostNetworks({ spec: { hosts = [] } }: MysqlUser): readonly FieldProblem[] {
+  return hosts.flatMap((host, index) => {
+    const [address = '', mask] = host.split('/');
+    if (mask === undefined || hostProblem(host) !== undefined) return [];
+    const [dotted = ''] = isIPv4(mask)
+      ? [mask]
+      : canonicalNetwork(`255.255.255.255/${mask}`).split('/');
+    const [own = [], masks = []] = [address, dotted].map((it) => it.split('.').map(Number));
+    const network = own.map((it, at) => it & (masks[at] ?? 0)).join('.');
+    const isEmpty = masks.every((it) => it === 0);
+    if (!isEmpty && network === own.join('.')) return [];
+    const meant = isEmpty ? '%' : `${network}/${mask}, or ${address} for one host`;
+    return forbidden(`spec.hosts[${index}]`, `${host} matches no client: write ${meant}`);
+  });
+}
 
 function hostProblem(host: string): string | undefined {
   const [address = '', mask] = host.split('/');

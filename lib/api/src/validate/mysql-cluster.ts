@@ -1,6 +1,6 @@
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
 import type { Config } from '../my-cnf/dynamic-variables.ts';
-import { checkCiphers } from '../my-cnf/unworkable-values.ts';
+import { checkCiphers, checkConnections } from '../my-cnf/unworkable-values.ts';
 import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type MysqlCluster, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
@@ -43,9 +43,11 @@ import {
   warnOfEarlierPatch,
 } from './mysql-version.ts';
 import {
+  checkExceptions,
   checkLoadBalancerClass,
   checkNetworkPolicy,
   checkServices,
+  warnOfHostBits,
   warnOfNoClients,
 } from './networking.ts';
 import { checkPersonalGroups } from './personal.ts';
@@ -58,6 +60,7 @@ import {
 } from './pod.ts';
 import { checkPodSettings, warnOfNewUser, warnOfRelayPort } from './pod-settings.ts';
 import { checkPrimary, warnOfAbsentVoters } from './primary.ts';
+import { newProblems } from './problems.ts';
 import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
 import { checkResources, warnOfCpuLimit } from './resources.ts';
@@ -116,6 +119,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfAbsentVoters,
   warnOfDegrade,
   warnOfNoClients,
+  warnOfHostBits,
   warnOfFixedSettings,
   warnOfBufferPool,
   warnOfWorkerMemory,
@@ -143,8 +147,13 @@ const checkSchema = makeChecker(mysqlClusterSchema);
  *
  * @param settingsInUse the settings of an existing cluster, which are exempt from the checks that
  *   later releases added
+ * @param stored the existing cluster, whose other values are exempt too
  */
-export function validateMysqlCluster(value: unknown, settingsInUse: Config = {}): Validation {
+export function validateMysqlCluster(
+  value: unknown,
+  settingsInUse: Config = {},
+  stored?: MysqlCluster,
+): Validation {
   const shape = checkSchema(value);
   const settings = checkConfigOf(value, settingsInUse);
   if (shape.length > 0) {
@@ -159,6 +168,13 @@ export function validateMysqlCluster(value: unknown, settingsInUse: Config = {})
       ? []
       : checkCiphers(complete.spec.mysql.config, settingsInUse)),
     ...PROBLEM_RULES.flatMap((rule) => rule(complete)),
+    ...newProblems(checkExceptions, cluster, stored),
+    // A restore copies the settings of its source, and must not be refused for one that has worked.
+    ...newProblems(
+      ({ spec }) => checkConnections(spec.mysql?.config ?? {}),
+      cluster,
+      stored ?? (cluster.spec.bootstrap?.restore && cluster),
+    ),
   ];
   const warnings = WARNING_RULES.flatMap((rule) => rule(complete));
   return { cluster: problems.length === 0 ? cluster : null, problems, warnings };
@@ -166,7 +182,7 @@ export function validateMysqlCluster(value: unknown, settingsInUse: Config = {})
 
 /** Like `validateMysqlCluster`, and also checks that the change from `before` is allowed. */
 export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown): Validation {
-  const validation = validateMysqlCluster(value, before.spec.mysql?.config);
+  const validation = validateMysqlCluster(value, before.spec.mysql?.config, before);
   // A value that does not match the schema cannot be compared.
   if (validation.cluster === null && checkSchema(value).length > 0) return validation;
   const after = value as MysqlCluster;

@@ -3,16 +3,17 @@ import { makeChecker } from '../schema/checker.ts';
 import { type MysqlUser, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { checkUserName, checkUserNameKept } from './account-name.ts';
 import { checkAudit, checkExpiry, checkPasswordRotation } from './account-policy.ts';
-import { checkAccountTls } from './account-tls.ts';
+import { checkAccountTls, checkCertificateNames } from './account-tls.ts';
 import { checkAdministrator } from './administrator.ts';
 import { checkAdopt, warnOfAdoptedDrop } from './adopt.ts';
 import { checkBinlogAccess } from './binlog.ts';
 import { checkClusterKept } from './cluster-ref.ts';
 import { checkConnectionSecret, warnOfRotation } from './connection-secret.ts';
 import { checkGrants } from './grants.ts';
-import { checkHosts } from './hosts.ts';
+import { checkHostNetworks, checkHosts } from './hosts.ts';
 import { checkKeepOldPassword } from './keep-old-password.ts';
 import { checkPersonal, checkPersonalKept } from './personal.ts';
+import { newProblems } from './problems.ts';
 import type { ObjectValidation, UserRule } from './rule.ts';
 
 const RULES: readonly UserRule[] = [
@@ -32,15 +33,24 @@ const RULES: readonly UserRule[] = [
 
 const checkSchema = makeChecker(mysqlUserSchema);
 
-/** Returns all problems and warnings of a MysqlUser. It never throws. */
-export function validateMysqlUser(value: unknown): ObjectValidation<MysqlUser> {
+/**
+ * Returns all problems and warnings of a MysqlUser. It never throws.
+ *
+ * @param stored the existing object, whose values are exempt from the checks that later releases added
+ */
+export function validateMysqlUser(value: unknown, stored?: MysqlUser): ObjectValidation<MysqlUser> {
   const shape = checkSchema(value);
   if (shape.length > 0) return { value: null, problems: shape, warnings: [] };
   const user = value as MysqlUser;
   // Problems name grants and privileges by their position as written.
   const spec = { ...applyUserDefaults(user).spec, grants: user.spec.grants ?? [] };
   const complete = { ...user, spec };
-  const problems = [...RULES.flatMap((rule) => rule(complete)), ...checkPersonal(user)];
+  const problems = [
+    ...RULES.flatMap((rule) => rule(complete)),
+    ...checkPersonal(user),
+    ...newProblems(checkCertificateNames, user, stored),
+    ...newProblems(checkHostNetworks, user, stored),
+  ];
   return {
     value: problems.length === 0 ? user : null,
     problems,
@@ -53,7 +63,7 @@ export function validateMysqlUserUpdate(
   before: MysqlUser,
   value: unknown,
 ): ObjectValidation<MysqlUser> {
-  const validation = validateMysqlUser(value);
+  const validation = validateMysqlUser(value, before);
   // A value that does not match the schema cannot be compared.
   if (validation.value === null && checkSchema(value).length > 0) return validation;
   const after = value as MysqlUser;

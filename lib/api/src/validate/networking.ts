@@ -1,7 +1,9 @@
 /** Services and policies that the API server would refuse, which would hold up the reconciler. */
+
 import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
-import { isIP, isIPv4 } from '../ip.ts';
+import { canonicalNetwork, isIP, isIPv4, isSubnet } from '../ip.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { NetworkPeer } from '../v1/network-policy.ts';
 import { CLIENT_SERVICES, type ClientService, serviceSettings } from '../v1/routing.ts';
 import { checkSelectorsIn } from './label-selector.ts';
@@ -57,14 +59,45 @@ export const checkLoadBalancerClass: ChangeRule<CompleteMysqlCluster> = (before,
       ),
     );
 
-export const checkNetworkPolicy: ProblemRule = ({ spec: { networkPolicy = {} } }) => [
-  ...checkSelectorsIn(networkPolicy, 'spec.networkPolicy'),
-  ...(['clients', 'metrics', 'sites'] as const).flatMap((list) =>
-    (networkPolicy[list] ?? []).flatMap((peer, index) =>
-      checkPeer(peer, `spec.networkPolicy.${list}[${index}]`),
+function peersOf({
+  spec,
+}: MysqlCluster | CompleteMysqlCluster): (readonly [NetworkPeer, string])[] {
+  return (['clients', 'metrics', 'sites'] as const).flatMap((list) =>
+    (spec.networkPolicy?.[list] ?? []).map(
+      (peer, index) => [peer, `spec.networkPolicy.${list}[${index}]`] as const,
     ),
-  ),
+  );
+}
+
+export const checkNetworkPolicy: ProblemRule = (cluster) => [
+  ...checkSelectorsIn(cluster.spec.networkPolicy ?? {}, 'spec.networkPolicy'),
+  ...peersOf(cluster).flatMap(([peer, field]) => checkPeer(peer, field)),
 ];
+
+/** Kubernetes refuses a policy with such an exception. */
+export function checkExceptions(cluster: MysqlCluster): readonly FieldProblem[] {
+  return peersOf(cluster).flatMap(([{ ipBlock: { cidr = '', except = [] } = {} }, field]) =>
+    except.flatMap((it, index) =>
+      !isNetwork(it) || !isNetwork(cidr) || isSubnet(it, cidr)
+        ? []
+        : forbidden(
+            `${field}.ipBlock.except[${index}]`,
+            `must be a smaller network within ${cidr}, not ${it}`,
+          ),
+    ),
+  );
+}
+
+/** With 10.0.0.5/16, the user may have meant one host. */
+export const warnOfHostBits: WarningRule = (cluster) =>
+  peersOf(cluster).flatMap(([{ ipBlock: { cidr = '' } = {} }, field]) =>
+    !isNetwork(cidr) || canonicalNetwork(cidr) === cidr
+      ? []
+      : {
+          field: `${field}.ipBlock.cidr`,
+          message: `is applied as the network ${canonicalNetwork(cidr)}`,
+        },
+  );
 
 export const warnOfNoClients: WarningRule = ({ spec: { networkPolicy } }) => {
   if (networkPolicy === undefined || networkPolicy.enabled === false) return [];
@@ -88,9 +121,13 @@ function checkNetworks(list: readonly string[] | undefined, field: string): Fiel
   return (list ?? []).flatMap((cidr, index) => checkNetwork(cidr, `${field}[${index}]`));
 }
 
-function checkNetwork(cidr: string, field: string): FieldProblem[] {
+function isNetwork(cidr: string): boolean {
   const [address = '', bits] = cidr.split('/');
-  if (isIP(address) && Number(bits) <= (isIPv4(address) ? 32 : 128)) return [];
+  return isIP(address) && Number(bits) <= (isIPv4(address) ? 32 : 128);
+}
+
+function checkNetwork(cidr: string, field: string): FieldProblem[] {
+  if (isNetwork(cidr)) return [];
   const message = `must be a network such as 10.0.0.0/16 or fd00::/64, not ${cidr}`;
   return [{ field, reason: 'FieldValueInvalid', message }];
 }

@@ -26,3 +26,16 @@ export function duplicates<Key extends string>(
     return [{ field, reason: 'FieldValueDuplicate', message: `${item[key]} is listed twice` }];
   });
 }
+
+/**
+ * Applies a rule that earlier releases lacked, without the problems that the stored object has too.
+ * Its messages must quote the value.
+ */
+export function newProblems<Type>(
+  rule: (object: Type) => readonly FieldProblem[],
+  object: Type,
+  stored: Type | undefined,
+): readonly FieldProblem[] {
+  const known = stored === undefined ? [] : rule(stored).map((it) => it.message);
+  return rule(object).filter((it) => !known.includes(it.message));
+}

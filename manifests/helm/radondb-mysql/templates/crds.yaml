@@ -6731,7 +6731,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA.
+                      description: Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA. In RFC 4514 form, that is CN=CA,O=Example,C=DE.
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
@@ -6739,7 +6739,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: Required subject of the client certificate, such as /C=DE/O=Example/CN=app.
+                      description: Required subject of the client certificate, such as /C=DE/O=Example/CN=app. In RFC 4514 form, that is CN=app,O=Example,C=DE.
                       x-kubernetes-validations:
                         - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks

@@ -66,7 +66,7 @@ export async function observeUser(
   object: KubeObject,
   signal: AbortSignal,
 ): Promise<UserObservation> {
-  const { value, problems: invalid } = validateMysqlUser(object);
+  const { value, problems: invalid } = validateMysqlUser(object, object as MysqlUser);
   const problems = value === null ? invalid : tenantHostProblems(value);
   const user = value === null || problems.length > 0 ? null : applyUserDefaults(value);
   const { namespace = 'default', deletionTimestamp } = object.metadata;

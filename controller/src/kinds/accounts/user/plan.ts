@@ -5,6 +5,7 @@ import {
   type CompleteMysqlUser,
   type EnsureAccountRequest,
   type MysqlCluster,
+  onelineName,
   parseDurationMs,
   type ReleaseAccountRequest,
   recordOf,
@@ -136,6 +137,9 @@ function ensureRequest(
   password: string,
 ): EnsureAccountRequest {
   const { limits, tls } = spec;
+  const [issuer = null, subject = null] = [tls.issuer, tls.subject].map(
+    (it) => it && (onelineName(it) ?? it),
+  );
   return {
     kind: 'ensureAccount',
     owner: ownerOf(object),
@@ -144,7 +148,7 @@ function ensureRequest(
     hosts: spec.hosts,
     password,
     keepOldPasswordSeconds: Math.ceil(parseDurationMs(spec.keepOldPassword) / 1_000),
-    tls: { require: tls.require, issuer: tls.issuer ?? null, subject: tls.subject ?? null },
+    tls: { require: tls.require, issuer, subject },
     limits: {
       queriesPerHour: limits.maxQueriesPerHour,
       updatesPerHour: limits.maxUpdatesPerHour,

@@ -1,6 +1,6 @@
 /** The reconciler of MysqlUsers. */
 
-import { accountExpiryOf, recordOf } from '@radondb/api';
+import { accountExpiryOf, checkCertificateNames, recordOf } from '@radondb/api';
 import { isNotFound, type KubeObject, type Reconcile, unless } from '@radondb/kube';
 import { MYSQL_USERS } from '@radondb/kube/resources';
 import { RETRY_MS } from '../outcome.ts';
@@ -80,7 +80,7 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
             }),
           always: retainedStatus(observation, tenant),
           warnings: [...(tenant ? retainedCondition(tenant) : []), ...unenforced],
-          inForce: `${accounts.join(', ')} can log in.`,
+          inForce: describeInForce(observation),
           status: {
             accounts,
             ...(ca && { ca }),
@@ -95,6 +95,14 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
     },
     deps,
   );
+}
+
+/** No login has been tried, and the account may be locked out. */
+function describeInForce({ user }: UserObservation): string {
+  if (user === null) return '';
+  const [unmatched] = checkCertificateNames(user);
+  const warning = unmatched && ` No client can log in: ${unmatched.field} ${unmatched.message}.`;
+  return `MySQL has ${accountsOf(user).join(', ')} as declared.${warning ?? ''}`;
 }
 
 /** Deletes the object of an expired personal account. The agents do not depend on that. */

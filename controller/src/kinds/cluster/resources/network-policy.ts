@@ -1,4 +1,5 @@
 import {
+  canonicalNetwork,
   LINK_PORT,
   MEMBER_PORTS,
   type MemberPortName,
@@ -6,7 +7,7 @@ import {
   versionedDefaults,
 } from '@radondb/api';
 import { BINLOG_PORT, RELAY_PORT } from '@radondb/api/agent-protocol';
-import { backupPodLabels, EXPORTER_PORT } from '@radondb/api/v1';
+import { backupPodLabels, EXPORTER_PORT, type NetworkPeer } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { memberSelector, objectOf, proxySelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
@@ -93,8 +94,19 @@ export function proxyNetworkPolicy(model: ClusterModel): DesiredObject {
  * In a NetworkPolicy an empty list means "all", so a rule with one is left out.
  * @param from undefined admits every source
  */
-function rule(from: readonly object[] | undefined, ports: readonly object[]): readonly object[] {
-  return from?.length === 0 || ports.length === 0 ? [] : [{ ...(from && { from }), ports }];
+function rule(
+  from: readonly NetworkPeer[] | undefined,
+  ports: readonly object[],
+): readonly object[] {
+  if (from?.length === 0 || ports.length === 0) return [];
+  return [{ ...(from && { from: from.map(canonicalPeer) }), ports }];
+}
+
+function canonicalPeer(peer: NetworkPeer): NetworkPeer {
+  if (peer.ipBlock === undefined) return peer;
+  const { cidr, except } = peer.ipBlock;
+  const exceptions = except && { except: except.map(canonicalNetwork) };
+  return { ipBlock: { cidr: canonicalNetwork(cidr), ...exceptions } };
 }
 
 function tcp(port: number) {

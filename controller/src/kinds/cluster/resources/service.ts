@@ -1,6 +1,6 @@
 /** What the Services for clients have in common. */
 
-import { MEMBER_PORTS, type MemberPortName } from '@radondb/api';
+import { canonicalNetwork, MEMBER_PORTS, type MemberPortName } from '@radondb/api';
 import { BINLOG_PORT } from '@radondb/api/agent-protocol';
 import { type ClientService, serviceSettings } from '@radondb/api/v1';
 import { SERVICES } from '@radondb/kube/resources';
@@ -41,7 +41,10 @@ export function clientService(
       spec: {
         type,
         ...(isExternal && externalTrafficPolicy && { externalTrafficPolicy }),
-        ...(isBalanced && loadBalancerSourceRanges && { loadBalancerSourceRanges }),
+        ...(isBalanced &&
+          loadBalancerSourceRanges && {
+            loadBalancerSourceRanges: loadBalancerSourceRanges.map(canonicalNetwork),
+          }),
         ...(isBalanced && loadBalancerClass && { loadBalancerClass }),
         selector: {
           ...(options.service === 'proxy' ? proxySelector : memberSelector)(model),

@@ -3,6 +3,7 @@ import {
   applyDefaults,
   type CompleteMysqlCluster,
   type FieldProblem,
+  type MysqlCluster,
   recordOf,
   validateMysqlCluster,
   withoutRefusedLater,
@@ -66,7 +67,11 @@ function readSpec(observation: Observation): {
     metadata,
     spec: keepsAllSettings ? spec : withConfig(spec, effective),
   };
-  const validation = validateMysqlCluster(asked, settingsInUse(observation, config));
+  const validation = validateMysqlCluster(
+    asked,
+    settingsInUse(observation, config),
+    asked as MysqlCluster,
+  );
   if (validation.cluster === null) return { cluster: null, problems: validation.problems };
   const complete = applyDefaults(validation.cluster);
   // Keep the stored settings. Removing one that has no effect would still restart all members.
