@@ -113,14 +113,14 @@ test('a consumer disconnects while its binlogs are downloaded from the archive',
     return await original.apply(this, args);
   });
   const location = { store: { volume: {} }, timeline: FOLDER, temporary, reservedPercent: 0 };
-  const replies = new ArchiveSource(location, 1, t.signal).dump(
-    gtids(''),
-    gtids('1-2'),
-    () => true,
-  );
+  const source = new ArchiveSource(location, 1, t.signal);
+  const dump = () => source.dump(gtids(''), gtids('1-2'), () => true);
+  const replies = dump();
   while (began.length === 0) await replies.next();
   await replies.return();
   slow.resolve();
   await eventually('the download ends', async () => (await readdir(temporary)).length === 0);
   assert.deepEqual(await openFilesIn(temporary), []);
+  const sent = Buffer.concat(await Array.fromAsync(dump()));
+  for (const number of [1, 2]) assert.ok(sent.includes(Buffer.alloc(90, number)), 'it reconnects');
 });
