@@ -350,6 +350,7 @@ function order(
     slowness(p),
     p.live ? 0 : 1,
     p.hasSlowDisk ? 1 : 0,
+    p.hasCrashedTwice ? 1 : 0,
     rankOf(preferences.election, p.member),
     -p.priority,
     countGtids(subtractGtids(p.content, p.executed)),

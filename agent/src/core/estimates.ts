@@ -14,7 +14,8 @@ export function withEstimates(promise: Promised, view: LeaderView): Promised {
     ...promise,
     ...(health?.backlog && { catchUpMs: drainTimeMs(health.backlog) }),
     ...(health !== null && hasSlowDisk(health) && { hasSlowDisk: true }),
-    restartMs: hasCrashedTwice(promise.member, view) ? null : restartTimeMs(health, view),
+    restartMs: restartTimeMs(health, view),
+    hasCrashedTwice: hasCrashedTwice(promise.member, view),
   };
 }
 

@@ -18,8 +18,9 @@ export interface Promised {
   readonly priority: number;
   /** The estimated time to apply `content` − `executed`. Absent: unknown. */
   readonly catchUpMs?: number;
-  /** The estimated time to start its mysqld. Absent: `RESTART_MS`. Null: it must not be preferred. */
-  readonly restartMs?: number | null;
+  /** The estimated time to start its mysqld. Absent: `RESTART_MS`. */
+  readonly restartMs?: number;
+  readonly hasCrashedTwice?: boolean;
   readonly hasSlowDisk?: boolean;
   /** The MySQL series of its mysqld. Absent: unknown. */
   readonly series?: string;

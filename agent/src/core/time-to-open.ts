@@ -11,11 +11,11 @@ export const RESTART_MS = 10_000;
 /** A smaller difference between two estimates is noise, and less than another election takes. */
 export const SIGNIFICANT_MS = 1_000;
 
-/** Null if there is no estimate. */
+/** Null if there is no estimate, or if the member must not be preferred for its restart. */
 export function timeToOpenMs(promise: Promised): number | null {
   const isDrained = containsGtids(promise.executed, promise.content);
   const { live, restartMs = RESTART_MS, catchUpMs = null } = promise;
-  if (!live) return isDrained ? restartMs : null;
+  if (!live) return isDrained && !promise.hasCrashedTwice ? restartMs : null;
   return isDrained ? 0 : catchUpMs;
 }
 

@@ -227,6 +227,11 @@ suite('a former primary that has crashed', () => {
     assert.deepEqual([3_000, 15_000].map(watch), ['wait', 'revoke']);
   });
 
+  test('loses a tie after its second crash, also when it is running again', () => {
+    const ready = [behind('A', 100), behind('C', 100)];
+    assert.equal(decideIn(anOpenCluster(...crashedAgain(1_000)), ready, members({})), 'C');
+  });
+
   test('takes over from a statement that runs longer than estimated', () => {
     const state = anOpenCluster(revoke(2), elect(2, 'B', '1:1-100'));
     const B = { backlog: { ...backlog(4_000), drainMs: 900, stalledMs: 4_000 } };
