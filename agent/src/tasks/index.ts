@@ -20,6 +20,7 @@ import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
 import { shadowAccounts } from './shadow-accounts.ts';
 import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
+import { unloggedCascades } from './unlogged-cascades.ts';
 import { unreachableSessions } from './unreachable-sessions.ts';
 import { volumeUsage } from './volume-usage.ts';
 import { warmPool } from './warm-pool.ts';
@@ -50,6 +51,7 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   archiveFill,
   binlogEndpoint,
   copyBinlogConsumers,
+  unloggedCascades,
   binlogRetention,
   evidenceRetention,
   measureLoad,

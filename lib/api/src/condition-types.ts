@@ -81,6 +81,7 @@ export const CLUSTER_CONDITIONS = {
   CertificatesReady: { healthy: 'True', metric: false },
   ProxyReady: { healthy: 'True', metric: true },
   BinlogEndpointReady: { healthy: 'True', metric: false, normalReasons: ['Standby', 'Migrating'] },
+  CascadesNotLogged: { healthy: 'absent', metric: false },
   AccountsChecked: { healthy: 'True', metric: false },
   AccountsUnclaimed: { healthy: 'absent', metric: false },
   AccountsDropped: { healthy: 'absent', metric: false },
