@@ -334,32 +334,8 @@ export class Coordinator {
           ...(site && { site }),
         });
       }
-      case 'revoke': {
-        const { health, file } = this.#deps;
-        const lastStop = file?.record.clusterStop;
-        const openedAtMs = cluster.state.failovers.at(-1)?.openedAtMs ?? 0;
-        const isStopped = lastStop?.epoch === epoch && lastStop.atMs >= openedAtMs;
-        const stop = isStopped ? lastStop : clusterStopOf(cluster.state, health, atMs);
-        const { reason, faster } = decision;
-        const cause = stop ? STOPPED : decision.cause;
-        const outageMs = health.outageMs(currentPrimaryship(cluster.state)?.primary ?? '', epoch);
-        // The first election of a cluster is not a failover.
-        log[epoch === 0 || stop ? 'info' : 'warn'](
-          { epoch: epoch + 1, cause },
-          'starting an election',
-        );
-        return await this.#propose({
-          kind: 'revoke',
-          epoch: epoch + 1,
-          cause,
-          ...(reason && { reason }),
-          ...(faster && { faster }),
-          planned: null,
-          noticedAtMs: stop?.atMs ?? atMs - Math.round(Math.max(decision.noticedAgoMs, outageMs)),
-          atMs,
-          ...(stop && { steps: [{ name: 'stopped', atMs: stop.atMs }] }),
-        });
-      }
+      case 'revoke':
+        return await this.#revoke(decision, atMs);
       case 'elect': {
         const { member, uuid, base } = decision.choice;
         const answered = this.#collection?.fresh(clock.monotonicMs()).map((it) => it.member);
@@ -376,6 +352,31 @@ export class Coordinator {
       default:
         return assertNever(decision, 'decision');
     }
+  }
+
+  async #revoke(decision: Extract<LeaderDecision, { do: 'revoke' }>, atMs: number): Promise<void> {
+    const { cluster, health, file, log } = this.#deps;
+    const { epoch } = cluster.state;
+    const lastStop = file?.record.clusterStop;
+    const openedAtMs = cluster.state.failovers.at(-1)?.openedAtMs ?? 0;
+    const isStopped = lastStop?.epoch === epoch && lastStop.atMs >= openedAtMs;
+    const stop = isStopped ? lastStop : clusterStopOf(cluster.state, health, atMs);
+    const { reason, faster } = decision;
+    const cause = stop ? STOPPED : decision.cause;
+    const outageMs = health.outageMs(currentPrimaryship(cluster.state)?.primary ?? '', epoch);
+    // The first election of a cluster is not a failover.
+    log[epoch === 0 || stop ? 'info' : 'warn']({ epoch: epoch + 1, cause }, 'starting an election');
+    await this.#propose({
+      kind: 'revoke',
+      epoch: epoch + 1,
+      cause,
+      ...(reason && { reason }),
+      ...(faster && { faster }),
+      planned: null,
+      noticedAtMs: stop?.atMs ?? atMs - Math.round(Math.max(decision.noticedAgoMs, outageMs)),
+      atMs,
+      ...(stop && { steps: [{ name: 'stopped', atMs: stop.atMs }] }),
+    });
   }
 
   /** The transfer is not awaited, because a failure of its target must be handled at once. */

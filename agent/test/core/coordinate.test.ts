@@ -187,7 +187,10 @@ suite('the leader of an open cluster', () => {
     ])
       assert.equal(decide(sight), 'FailoverDelay');
     const after = (kind, phaseForMs) =>
-      decide(exited, { state: { ...anOpenCluster(), failovers: [{ kind, steps: [] }] }, phaseForMs });
+      decide(exited, {
+        state: { ...anOpenCluster(), failovers: [{ kind, steps: [] }] },
+        phaseForMs,
+      });
     assert.equal(after('failover', 59_000), 'FailoverDelay');
     assert.match(after('failover', 61_000), /^revoke/);
     assert.match(after('switchover', 1_000), /^revoke/);

@@ -72,12 +72,8 @@ async function startReplication(
 ): Promise<void> {
   const { server, file, repair, replicaState, observed } = context;
   repair.recordErrant(null);
-  if (server.state === 'down') {
-    if (!(await startOrRequestRepair(context, primaryship, signal))) return;
-    // This member may take over now, and its promise would have to wait for a change of source.
-    if (isElectedBehind(context)) await pause(OVERTAKE_MS, signal);
-    signal.throwIfAborted();
-  }
+  if (server.state === 'down' && !(await startAndAwaitOvertake(context, primaryship, signal)))
+    return;
   let { plan, superReadOnly } = await planNow(context, primaryship);
   if (plan.kind === 'trim') {
     if (!(await server.sql.stopReceiver(RECEIVER_DEADLINE_MS)))
@@ -134,6 +130,21 @@ async function startReplication(
     delaySeconds,
   });
   context.findings.clear('Redundant');
+}
+
+/**
+ * A member that has just started may take over from an elected one with a backlog, and its promise
+ * would have to wait for a change of source. Returns false if it requested a repair instead.
+ */
+async function startAndAwaitOvertake(
+  context: MemberContext,
+  primaryship: Primaryship,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (!(await startOrRequestRepair(context, primaryship, signal))) return false;
+  if (isElectedBehind(context)) await pause(OVERTAKE_MS, signal);
+  signal.throwIfAborted();
+  return true;
 }
 
 /** The clone may have to wait for `open`, and no client may read void transactions meanwhile. */
