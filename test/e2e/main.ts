@@ -16,7 +16,7 @@ import { findKubeRouter, findPrograms } from '../nodes/programs.ts';
 import { saveWitness } from '../nodes/witness.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { type Outcome, runScenario } from './run-scenario.ts';
-import type { Scenario } from './scenario.ts';
+import { OWN_NAMESPACE, type Scenario } from './scenario.ts';
 import { AUTOSCALE_SCENARIOS } from './scenarios/autoscale.ts';
 import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
 import { BINLOG_SCENARIOS } from './scenarios/binlog.ts';
@@ -39,6 +39,7 @@ import { PERSONAL_SCENARIOS } from './scenarios/personal.ts';
 import { POLICY_SCENARIOS } from './scenarios/policies.ts';
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
 import { PROXY_SCENARIOS } from './scenarios/proxy.ts';
+import { RED_HAT_SCENARIOS } from './scenarios/red-hat.ts';
 import { ROLE_SCENARIOS } from './scenarios/roles.ts';
 import { SITE_SCENARIOS } from './scenarios/sites.ts';
 import { STORAGE_SCENARIOS } from './scenarios/storage.ts';
@@ -48,6 +49,7 @@ import { sequencesOf } from './sequences.ts';
 const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--network-policies] [--list] ${GATE_USAGE} [part of a scenario's name …]`;
 const SCENARIOS: readonly Scenario[] = [
   // First, so that their own cluster is gone before the shared one starts.
+  ...RED_HAT_SCENARIOS,
   ...TLS_SCENARIOS,
   ...LOST_PROXY_SCENARIOS,
   ...PROXY_SCENARIOS,
@@ -138,7 +140,7 @@ async function main(): Promise<number> {
     ...(hasPolicies && { kubeRouter: await findKubeRouter(process.env) }),
   };
   const { images, previous, start } = await enterOwnMachine(async () => {
-    for (const scenario of needed.flat()) scenario.prepare?.();
+    for (const scenario of needed.flat()) await scenario.prepare?.();
     return {
       start: earlier.start,
       images: await prepareImages(),
@@ -250,7 +252,7 @@ function clustersOn(nodes: NodeCluster, onStep: (what: string) => void) {
       if (own !== undefined) await ok(nodes, ['delete', 'namespace', own.namespace], 180_000);
       own = undefined;
       if (cluster === undefined && shared !== undefined) return shared;
-      const made = await create(nodes, cluster === undefined ? NAMESPACE : 'tenant', scenario);
+      const made = await create(nodes, cluster === undefined ? NAMESPACE : OWN_NAMESPACE, scenario);
       onStep('a cluster of three members is Ready');
       if (cluster === undefined) shared = made;
       else own = made;

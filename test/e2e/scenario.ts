@@ -3,6 +3,9 @@ import type { NodeCluster } from '../nodes/cluster.ts';
 import type { RealNode } from '../nodes/node.ts';
 import type { DeployedCluster, MemberPod } from './deployed-cluster.ts';
 
+/** The namespace of a scenario with its own `cluster`. */
+export const OWN_NAMESPACE = 'tenant';
+
 export interface Stage {
   readonly nodes: NodeCluster;
   readonly mysql: DeployedCluster;
@@ -41,8 +44,8 @@ export interface Scenario {
   /** It plays on a cluster of its own, in a namespace with this quota. Its clients use TLS. */
   readonly cluster?: { readonly spec: object; readonly quota?: readonly string[] };
   /** Downloads what it needs. The scenario itself runs without the machine's network. */
-  prepare?(): void;
-  /** If it is the first on the shared cluster, it creates that with the spec that it needs. */
+  prepare?(): void | Promise<void>;
+  /** Creates its own cluster, or the shared one if it is the first on that, with the spec that it needs. */
   create?(nodes: NodeCluster, create: (spec: object) => Promise<void>): Promise<void>;
   act(stage: Stage): Promise<void>;
 }

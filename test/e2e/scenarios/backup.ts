@@ -134,15 +134,17 @@ async function deleteWithoutStore(stage: Stage, cluster: DeployedCluster, minio:
   stage.say(warning);
 }
 
-async function idsAfterRestore(
+export async function idsAfterRestore(
   { mysql, signal }: Stage,
   cluster: DeployedCluster,
   replicas: number,
   restore: object,
 ): Promise<number[]> {
-  const { store, encryption } = (await get(mysql, 'myc', mysql.name)).spec.backup;
+  const { spec } = await get(mysql, 'myc', mysql.name);
+  const { store, encryption } = spec.backup;
   await cluster.create({
     replicas,
+    mysql: { version: spec.mysql.version },
     storage: { reclaimPolicy: 'Delete' },
     backup: { store, encryption, automatic: false, archive: { interval: '1m' } },
     bootstrap: { restore },
@@ -174,12 +176,12 @@ async function archiveWarnings(cluster: DeployedCluster): Promise<string[]> {
   return items.map(({ message }) => message);
 }
 
-async function get(mysql: DeployedCluster, ...what: readonly string[]) {
+export async function get(mysql: DeployedCluster, ...what: readonly string[]) {
   return JSON.parse(await mysql.kubectl(['get', ...what, '-o', 'json']));
 }
 
 /** @returns the rows of the last statement */
-async function sql(cluster: DeployedCluster, ...statements: readonly string[]) {
+export async function sql(cluster: DeployedCluster, ...statements: readonly string[]) {
   const login = { ...(await cluster.credentials()), host: (await cluster.services()).any };
   const connection = await MysqlConnection.open(login, { connectMs: 20_000, statementMs: 60_000 });
   try {
