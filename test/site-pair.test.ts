@@ -154,8 +154,10 @@ test('a new standby replaces the name and address of a lost site, and both sites
   assert.deepEqual((await east.shop()).sites, {
     ...PROMOTED,
     peer: { name: 'west', address: 'west.example.com:7443' },
+    waitForPeer: true,
   });
-  const { self, active, term, service } = (await west.shop()).sites;
+  const { self, active, term, service, waitForPeer } = (await west.shop()).sites;
+  assert.equal(waitForPeer, true);
   assert.deepEqual([self, active, term, service], ['west', 'east', 2, PROMOTED.service]);
   await west.report(holding('SiteLinked', 'StandbyCurrent'));
   assert.match((await pair('--peer-site', 'west')).err, /not done after 1 s/);

@@ -3188,7 +3188,7 @@ spec:
                       description: "Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default in new clusters: false."
                     waitForPeer:
                       type: boolean
-                      description: "Whether a new cluster that is declared active in term 1 waits for the other site to answer, as it always does in later terms. This keeps a site that is recreated empty from accepting writes. Default: false."
+                      description: "Whether a new cluster that is declared active in term 1 waits for the other site to answer, as it always does in later terms. This keeps a site that is recreated empty from accepting writes. Set it to false to start a site alone. Default in new clusters: true."
                     service:
                       type: object
                       description: The Service NAME-link, which the other site connects to.

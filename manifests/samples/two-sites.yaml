@@ -6,7 +6,7 @@
 #   radondb site status east
 #   radondb site switch east --to west
 #
-# On Kubernetes, apply this file and then create its Secrets: kubectl radondb site pair east
+# On Kubernetes, both sites wait until you create their Secrets: kubectl radondb site pair east
 apiVersion: radondb.com/v1
 kind: MysqlCluster
 metadata:

@@ -80,7 +80,7 @@ export class Stage {
     this.sites =
       this.setting.kind === 'sites'
         ? [
-            siteOf('east', { ...spec, sites: sites('east', 'west') }),
+            siteOf('east', { ...spec, sites: { ...sites('east', 'west'), waitForPeer: false } }),
             siteOf('west', { ...spec, replicas: 1, sites: sites('west', 'east') }),
           ]
         : [siteOf('east', spec)];

@@ -7,12 +7,15 @@ import { Site, until } from './site.ts';
 
 type SiteName = 'east' | 'west';
 
-const manifestOf = (self: SiteName, spec: object, peer: object) =>
+const manifestOf = (self: SiteName, spec: object, peer: object, more: object = {}) =>
   JSON.stringify({
     apiVersion: 'radondb.com/v1',
     kind: 'MysqlCluster',
     metadata: { name: self },
-    spec: { ...spec, sites: { self, peer, secretName: `${self}-link`, active: 'east', term: 1 } },
+    spec: {
+      ...spec,
+      sites: { self, peer, secretName: `${self}-link`, active: 'east', term: 1, ...more },
+    },
   });
 
 async function up({ box }: Site, ...manifests: string[]): Promise<void> {
@@ -42,13 +45,16 @@ export class TwoSites {
       const west7443 = manifest('west', 'east', `east-link:${LINK_PORT}`);
       await up(east, manifest('east', 'west', `west-link:${LINK_PORT}`), west7443);
     } else {
-      // West is not Ready before it has been paired.
-      await up(east, manifest('east', 'west'));
-      const isThere = async () =>
-        (await west.box.inProcess('status', 'west')).out.includes('west-0');
+      // Neither site is Ready before they have been paired.
+      const declared = ({ box, name }: Site) =>
+        box.eventually(`${name} is declared`, async () =>
+          (await box.inProcess('status', name)).out.includes(`${name}-0`),
+        );
       await Promise.all([
-        up(west, manifest('west', 'east')),
-        west.box.eventually('west is declared', isThere).then(() => pair()),
+        up(east, manifest('east', 'west')),
+        declared(east).then(() =>
+          Promise.all([up(west, manifest('west', 'east')), declared(west).then(() => pair())]),
+        ),
       ]);
     }
     for (const site of [east, west]) {
@@ -60,7 +66,10 @@ export class TwoSites {
 
   /** Only east, for sites that share a data folder. `addStandby` completes the pair. */
   async startAlone(replicas: number): Promise<void> {
-    await up(this.active, manifestOf('east', { replicas }, { name: 'west' }));
+    await up(
+      this.active,
+      manifestOf('east', { replicas }, { name: 'west' }, { waitForPeer: false }),
+    );
     await this.active.whole();
     await this.active.aimRelay();
   }

@@ -80,6 +80,8 @@ export async function pairSites(
     const write = { ...there.call, fieldManager: FIELD_MANAGER };
     await there.client.create(MYSQL_CLUSTERS, standby.cluster as ObjectToWrite, write);
   }
+  for (const site of [active, standby].filter(({ sites }) => sites.waitForPeer !== true))
+    await patchSites(site, { waitForPeer: true });
   await tellAddress({ of: active, to: standby, given: options.address }, options);
   await tellAddress({ of: standby, to: active, given: options.peerAddress }, options);
   const wait = { terminal, waitMs: options.timeout };

@@ -111,6 +111,28 @@ suite('versioned defaults', () => {
     }
   });
 
+  test('only a new site waits for its peer, and an earlier one says that it does not', async () => {
+    const sites = { self: 'a', peer: { name: 'b' }, secretName: 'link', active: 'a', term: 1 };
+    for (const [make, change, waits, isReported] of [
+      [aRunningCluster, {}, true, false],
+      [aRunningCluster, { waitForPeer: false }, undefined, false],
+      [anEarlierCluster, {}, undefined, true],
+      [anEarlierCluster, { waitForPeer: true }, true, false],
+      [anEarlierCluster, { waitForPeer: false }, undefined, false],
+      [anEarlierCluster, { term: 2 }, undefined, false],
+    ] as const) {
+      const world = await make();
+      world.spec({ sites: { ...sites, ...change } });
+      await converge(world);
+      const types = at(world.cluster, 'status', 'conditions').map(({ type }) => type);
+      assert.deepEqual(
+        [configOf(world).sites.waitForPeer, types.includes('EmptySiteUnsafe')],
+        [waits, isReported],
+        `${make.name} ${JSON.stringify(change)}`,
+      );
+    }
+  });
+
   test('only a new cluster skips the delay after a crash, and changing that restarts nothing', async () => {
     for (const [make, byDefault] of [
       [aRunningCluster, true],

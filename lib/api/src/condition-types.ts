@@ -97,6 +97,7 @@ export const CLUSTER_CONDITIONS = {
   RecoveryProven: { healthy: 'True', metric: false },
   RetentionApplied: { healthy: 'absent', metric: false },
   // Sites
+  EmptySiteUnsafe: { healthy: 'absent', metric: false },
   SiteLinked: { healthy: 'True', metric: false, isOfSite: true },
   StandbyCurrent: { healthy: 'True', metric: false, isOfSite: true, mustBeKnown: true },
   SiteSwitching: { healthy: 'absent', metric: false, isOfSite: true },

@@ -46,6 +46,8 @@ export interface VersionedDefaults {
   readonly threadsFollowRequest: boolean;
   /** The default of `spec.sites.staleReads`. */
   readonly staleReads: boolean;
+  /** The default of `spec.sites.waitForPeer`. */
+  readonly waitForPeer: boolean;
   /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
   readonly openNetworkPolicy: boolean;
   /** Whether pods stay out of meshes, avoid each other's nodes and follow their limits. */
@@ -85,6 +87,7 @@ const FIRST: VersionedDefaults = {
   memoryGuard: false,
   threadsFollowRequest: false,
   staleReads: true,
+  waitForPeer: false,
   openNetworkPolicy: true,
   platformDefaults: false,
   plansForWorkers: false,
@@ -152,6 +155,7 @@ const SEVENTH: VersionedDefaults = { ...SIXTH, classicHashing: true };
 const EIGHTH: VersionedDefaults = {
   ...SEVENTH,
   rowEventBytes: 1024 ** 2,
+  waitForPeer: true,
 };
 
 const VERSIONS = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH] as const;

@@ -42,7 +42,7 @@ export function available(view: ClusterView): ConditionDraft {
     if (obstacle?.reason === 'WaitingForOtherSite')
       return no(
         obstacle.reason,
-        'This cluster is new, and accepts no writes until the other site, which may have the data, has answered. Restore the link. If that site has no data to keep, remove spec.sites.waitForPeer, which lets a cluster in term 1 start alone.',
+        'This cluster is new, and accepts no writes until the other site, which may have the data, has answered. Pair the sites, or restore the link. If that site is gone or has no data to keep, set spec.sites.waitForPeer to false, which lets a cluster in term 1 start alone.',
       );
     return no(
       R.starting,

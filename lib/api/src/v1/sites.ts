@@ -111,7 +111,7 @@ export const sitesSchema = Type.Object(
     waitForPeer: Type.Optional(
       Type.Boolean({
         description:
-          'Whether a new cluster that is declared active in term 1 waits for the other site to answer, as it always does in later terms. This keeps a site that is recreated empty from accepting writes. Default: false.',
+          'Whether a new cluster that is declared active in term 1 waits for the other site to answer, as it always does in later terms. This keeps a site that is recreated empty from accepting writes. Set it to false to start a site alone. Default in new clusters: true.',
       }),
     ),
     service: Type.Optional(serviceSchema),

@@ -26,20 +26,23 @@ describe('spec.sites.waitForPeer', { skip: 'reason' in found && found.reason }, 
   let east: Site;
   let west: Site;
   before(async () => {
-    sites = new TwoSites(false);
+    sites = new TwoSites(false, { RADONDB_LOCAL_BACKUPS: 'manual' });
     [east, west] = [sites.active, sites.standby];
     await sites.start({ east: 1, west: 1 });
     await query(east, 'CREATE TABLE app.t (n INT PRIMARY KEY)');
     await query(east, 'INSERT INTO app.t VALUES (1)');
     await sites.converged();
+    await command(east, 'backup', 'create', 'east', '--no-verify');
   });
   after(async () => await sites?.close());
 
-  async function recreateEastWithoutLink(): Promise<void> {
+  async function recreateEastWithoutLink(change: object = {}): Promise<void> {
     sites.cutLink();
     const { dataDir } = await firstMember(east);
     const { apiVersion, kind, spec } = await objectOf(east);
-    spec.sites.waitForPeer = true;
+    delete spec.sites.waitForPeer;
+    delete spec.bootstrap;
+    Object.assign(spec, change);
     await withKube(east, async ({ client, call }) => {
       await client.delete(MYSQL_CLUSTERS, named('east'), call);
       await client.delete(PERSISTENT_VOLUME_CLAIMS, named('data-east-0'), call);
@@ -51,7 +54,10 @@ describe('spec.sites.waitForPeer', { skip: 'reason' in found && found.reason }, 
       );
     });
     await eventually('it has a status', () => east.status());
-    assert.match(await reports(east, 'WaitingForOtherSite'), /spec\.sites\.waitForPeer/);
+    assert.match(
+      await reports(east, 'WaitingForOtherSite'),
+      /set spec\.sites\.waitForPeer to false/,
+    );
     await east.aimRelay();
     const write = () => query(east, 'CREATE TABLE app.empty (n INT PRIMARY KEY)');
     await assert.rejects(
@@ -61,9 +67,19 @@ describe('spec.sites.waitForPeer', { skip: 'reason' in found && found.reason }, 
     await reports(east, 'WaitingForOtherSite');
   }
 
-  it('keeps an empty site closed until it is removed', async () => {
+  it('lets a site be restored while the other one is gone, once it is false', async () => {
+    const { store } = (await objectOf(east)).spec.backup;
+    const from = { cluster: { name: 'east' }, store };
+    await recreateEastWithoutLink({ bootstrap: { restore: { from } } });
+    await setSites(east, { waitForPeer: false });
+    await east.whole();
+    await query(east, 'INSERT INTO app.t VALUES (2)');
+    assert.deepEqual(await query(east, 'SELECT n FROM app.t'), [{ n: 1 }, { n: 2 }]);
+  });
+
+  it('keeps an empty site closed by default, until it is false', async () => {
     await recreateEastWithoutLink();
-    await setSites(east, { waitForPeer: null });
+    await setSites(east, { waitForPeer: false });
     await east.whole();
     await query(east, 'CREATE TABLE app.empty (n INT PRIMARY KEY)');
   });

@@ -411,9 +411,11 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     await switchTo(east);
     await replicates(east, west);
     sites.cutLink();
-    // Without an answer from the other site, only the manifest of the first term opens a new site.
+    // Without an answer from the other site, only this manifest opens a new site.
     const { spec } = await objectOf(east);
-    await createEastAgain({ sites: { ...spec.sites, term: 1, discard: undefined } });
+    await createEastAgain({
+      sites: { ...spec.sites, term: 1, discard: undefined, waitForPeer: false },
+    });
     const create = () => query(east, 'CREATE TABLE app.t (n INT PRIMARY KEY)');
     await eventually('the empty site accepts a write', async () => Boolean(await create()));
     sites.mendLink();

@@ -99,6 +99,8 @@ export const CONTROLLER_REASONS = Object.freeze({
   proxyDegraded: 'ProxyDegraded',
   proxyUnavailable: 'ProxyUnavailable',
   proxyNotManaged: 'ProxyNotManaged',
+  /** EmptySiteUnsafe. */
+  waitForPeerOff: 'WaitForPeerOff',
   /** SiteBackupsMatch. */
   siteHasNoBackups: 'SiteHasNoBackups',
   peerHasNoBackups: 'PeerHasNoBackups',

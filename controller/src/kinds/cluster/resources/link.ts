@@ -37,7 +37,8 @@ export function linkPodParts({ sites }: ClusterModel) {
 
 export function siteSettings(sites: Sites, model: ClusterModel): SiteSettings {
   const { extraNames = [], defaultsVersion } = model;
-  const { staleReads = versionedDefaults(defaultsVersion).staleReads } = sites;
+  const defaults = versionedDefaults(defaultsVersion);
+  const { staleReads = defaults.staleReads, waitForPeer = defaults.waitForPeer } = sites;
   const { self, peer, active, term, token = '', force, discard } = sites;
   return {
     self,
@@ -49,6 +50,6 @@ export function siteSettings(sites: Sites, model: ClusterModel): SiteSettings {
     ...(discard && { discardTerm: discard.term }),
     ...(extraNames.length > 0 && { extraNames }),
     ...(!staleReads && { refusesStaleReads: true }),
-    ...(sites.waitForPeer && { waitForPeer: true }),
+    ...(waitForPeer && { waitForPeer }),
   };
 }

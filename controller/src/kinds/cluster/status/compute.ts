@@ -36,6 +36,7 @@ import { memberSelector } from '../resources/metadata.ts';
 import { bootstrapConditions } from '../restore/bootstrap.ts';
 import { describeStep, type RolloutStep } from '../rollout/next-step.ts';
 import { votersNeeded } from '../storage/state.ts';
+import { emptySiteConditions } from './empty-site.ts';
 import { failedAgentConditions } from './failed-agents.ts';
 import { foreignKeyConditions } from './foreign-keys.ts';
 import { describeIgnoredFields } from './ignored-fields.ts';
@@ -159,6 +160,7 @@ function conditions(
     ...(input.problems.length === 0
       ? foreignKeyConditions(input.cluster, input.persisted, input.features.fields)
       : []),
+    ...emptySiteConditions(input.cluster, input.persisted),
     ...placementConditions(observation, input.persisted?.members.map(({ name }) => name) ?? []),
     ...(input.problems.length === 0 && input.cluster
       ? migrationConditions(migration, input.cluster, drafts)
