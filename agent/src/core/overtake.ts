@@ -37,10 +37,9 @@ export function overtake(
   const running = current.filter(
     ({ member, mysqld }) => mysqld === 'up' && !isKnownToDiffer(member, state, view.election),
   );
+  const candidates = running.filter(({ candidate }) => candidate);
   // Every applier runs during a promotion, so waiting until a member is ready costs no time.
-  const ready = running.filter(
-    ({ candidate, backlog }) => candidate && backlog?.transactions === 0,
-  );
+  const ready = candidates.filter(({ backlog }) => backlog?.transactions === 0);
   // A start is expected to take as long again as it has taken so far.
   const isStarting = elected.mysqld === 'starting';
   const remainingMs = isStarting ? phaseForMs : cautiousDrainMs(elected.backlog);
@@ -55,8 +54,14 @@ export function overtake(
   if (running.length < quorumOf(state.config.voters.length)) return null;
   const cause = `${primary} is still starting mysqld, and the other voters can elect a primary without it`;
   if (faster !== undefined) return { cause, faster };
-  // The ready members may lack transactions of the elected one, which would then need a clone.
-  return ready.length > 0 && remainingMs >= RESTART_MS ? { cause } : null;
+  // A member must have all that the running ones have. It may still lack transactions of the
+  // elected one, which would then need a clone.
+  const complete = ready.find((it) =>
+    candidates.every(
+      ({ executed, retrieved }) => holdsAll(it, executed) && holdsAll(it, retrieved),
+    ),
+  );
+  return complete && remainingMs >= RESTART_MS ? { cause, faster: complete.member } : null;
 }
 
 function isWorthElecting(

@@ -251,6 +251,9 @@ suite('a former primary that has crashed', () => {
     assert.equal(watch('1:1-100', { priority: 0 }), 'B');
     assert.equal(watch('1:1-100', { priority: -1 }), 'wait');
     assert.equal(watch('1:1-103', { priority: 0 }), 'wait');
-    assert.equal(watch('1:1-103', { priority: 0 }, 10_000), 'revoke');
+    assert.equal(watch('1:1-103', { priority: 0 }, 10_000), 'B');
+    // B has no backlog only because the large transaction has reached C alone.
+    const partial = { priority: 0, retrieved: String(gtids('1:1-99')) };
+    assert.equal(watch('1:1-100', partial, 10_000), 'wait');
   });
 });
