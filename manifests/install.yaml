@@ -1728,7 +1728,7 @@ spec:
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
-                              description: Requirements that must all match.
+                              description: All must match.
                               items:
                                 type: object
                                 required:
@@ -1756,12 +1756,12 @@ spec:
                                       - Exists
                                       - DoesNotExist
                                     type: string
-                                    description: Comparison operator.
+                                    description: Operator.
                                   values:
                                     type: array
                                     maxItems: 32
                                     x-kubernetes-list-type: atomic
-                                    description: Values, only for In and NotIn.
+                                    description: Only for In and NotIn.
                                     items:
                                       type: string
                                       maxLength: 63
@@ -2365,7 +2365,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -2393,12 +2393,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2426,7 +2426,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -2454,12 +2454,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2517,7 +2517,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -2545,12 +2545,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2578,7 +2578,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -2606,12 +2606,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2669,7 +2669,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -2697,12 +2697,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2730,7 +2730,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -2758,12 +2758,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -4318,7 +4318,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -4425,7 +4425,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -4509,7 +4509,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4537,12 +4537,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4570,7 +4570,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4598,12 +4598,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4671,7 +4671,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -4699,12 +4699,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -4732,7 +4732,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -4760,12 +4760,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -4825,7 +4825,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4853,12 +4853,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4886,7 +4886,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4914,12 +4914,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4987,7 +4987,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -5015,12 +5015,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -5048,7 +5048,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -5076,12 +5076,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -7125,7 +7125,7 @@ spec:
                           - switchover
                           - restart
                         type: string
-                        description: Whether this was the first election, a failover, a switchover, or the start after a requested stop of the whole cluster.
+                        description: A restart follows a requested stop of the whole cluster.
                       cause:
                         type: string
                         description: Why.
@@ -7140,7 +7140,7 @@ spec:
                         description: When the failure was detected or writes were blocked (RFC 3339).
                       unavailableMs:
                         type: integer
-                        description: Write outage in milliseconds, until writes were stable. It includes earlier epochs with the same noticedAt. Omitted while the change is in progress.
+                        description: Write outage in milliseconds since noticedAt. Omitted while the change is in progress.
                       steps:
                         type: array
                         x-kubernetes-list-type: atomic
@@ -7157,21 +7157,21 @@ spec:
                               description: Name of the step.
                             detail:
                               type: string
-                              description: "For an earlier attempt: its epoch and member, and why it ended."
+                              description: Why an earlier attempt ended.
                             afterMs:
                               type: number
                               description: Milliseconds since the start of the change.
                 interruptions:
                   type: array
                   x-kubernetes-list-type: atomic
-                  description: The latest periods without writes that ended without an election, newest first.
+                  description: The latest outages without an election, newest first.
                   items:
                     type: object
                     required:
                       - at
                       - cause
                       - unavailableMs
-                    description: One period without writes.
+                    description: One outage.
                     properties:
                       at:
                         type: string

@@ -884,7 +884,7 @@ spec:
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
-                              description: Requirements that must all match.
+                              description: All must match.
                               items:
                                 type: object
                                 required:
@@ -912,12 +912,12 @@ spec:
                                       - Exists
                                       - DoesNotExist
                                     type: string
-                                    description: Comparison operator.
+                                    description: Operator.
                                   values:
                                     type: array
                                     maxItems: 32
                                     x-kubernetes-list-type: atomic
-                                    description: Values, only for In and NotIn.
+                                    description: Only for In and NotIn.
                                     items:
                                       type: string
                                       maxLength: 63
@@ -1521,7 +1521,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1549,12 +1549,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1582,7 +1582,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1610,12 +1610,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1673,7 +1673,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1701,12 +1701,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1734,7 +1734,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1762,12 +1762,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1825,7 +1825,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1853,12 +1853,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1886,7 +1886,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1914,12 +1914,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -3474,7 +3474,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -3581,7 +3581,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -3665,7 +3665,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -3693,12 +3693,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -3726,7 +3726,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -3754,12 +3754,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -3827,7 +3827,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -3855,12 +3855,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -3888,7 +3888,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -3916,12 +3916,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -3981,7 +3981,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4009,12 +4009,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4042,7 +4042,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4070,12 +4070,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4143,7 +4143,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -4171,12 +4171,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -4204,7 +4204,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -4232,12 +4232,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -6281,7 +6281,7 @@ spec:
                           - switchover
                           - restart
                         type: string
-                        description: Whether this was the first election, a failover, a switchover, or the start after a requested stop of the whole cluster.
+                        description: A restart follows a requested stop of the whole cluster.
                       cause:
                         type: string
                         description: Why.
@@ -6296,7 +6296,7 @@ spec:
                         description: When the failure was detected or writes were blocked (RFC 3339).
                       unavailableMs:
                         type: integer
-                        description: Write outage in milliseconds, until writes were stable. It includes earlier epochs with the same noticedAt. Omitted while the change is in progress.
+                        description: Write outage in milliseconds since noticedAt. Omitted while the change is in progress.
                       steps:
                         type: array
                         x-kubernetes-list-type: atomic
@@ -6313,21 +6313,21 @@ spec:
                               description: Name of the step.
                             detail:
                               type: string
-                              description: "For an earlier attempt: its epoch and member, and why it ended."
+                              description: Why an earlier attempt ended.
                             afterMs:
                               type: number
                               description: Milliseconds since the start of the change.
                 interruptions:
                   type: array
                   x-kubernetes-list-type: atomic
-                  description: The latest periods without writes that ended without an election, newest first.
+                  description: The latest outages without an election, newest first.
                   items:
                     type: object
                     required:
                       - at
                       - cause
                       - unavailableMs
-                    description: One period without writes.
+                    description: One outage.
                     properties:
                       at:
                         type: string

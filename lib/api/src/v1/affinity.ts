@@ -18,7 +18,7 @@ const nodeRequirementSchema = Type.Object(
     key: Type.String({ ...labelKey, description: 'Node label key.' }),
     operator: Type.Enum(['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'], {
       type: 'string',
-      description: 'Comparison operator.',
+      description: 'Operator.',
     }),
     values: Type.Optional(labelValues('Values to compare with.')),
   },

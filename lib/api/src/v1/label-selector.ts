@@ -13,9 +13,9 @@ const labelRequirementSchema = Type.Object(
     key: Type.String({ ...labelKey, description: 'Label.' }),
     operator: Type.Enum(['In', 'NotIn', 'Exists', 'DoesNotExist'], {
       type: 'string',
-      description: 'Comparison operator.',
+      description: 'Operator.',
     }),
-    values: Type.Optional(labelValues('Values, only for In and NotIn.')),
+    values: Type.Optional(labelValues('Only for In and NotIn.')),
   },
   {
     ...closed,
@@ -38,7 +38,7 @@ export function labelSelectorSchema(description: string) {
         Type.Array(labelRequirementSchema, {
           maxItems: 16,
           ...listAtomic,
-          description: 'Requirements that must all match.',
+          description: 'All must match.',
         }),
       ),
     },

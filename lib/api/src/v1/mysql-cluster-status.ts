@@ -76,8 +76,7 @@ const failoverSchema = Type.Object(
     epoch: count('The epoch that this change started.'),
     kind: Type.Enum(['bootstrap', 'failover', 'switchover', 'restart'], {
       type: 'string',
-      description:
-        'Whether this was the first election, a failover, a switchover, or the start after a requested stop of the whole cluster.',
+      description: 'A restart follows a requested stop of the whole cluster.',
     }),
     cause: text('Why.'),
     from: Type.Optional(text('The previous primary.')),
@@ -85,16 +84,14 @@ const failoverSchema = Type.Object(
     noticedAt: text('When the failure was detected or writes were blocked (RFC 3339).'),
     unavailableMs: Type.Optional(
       count(
-        'Write outage in milliseconds, until writes were stable. It includes earlier epochs with the same noticedAt. Omitted while the change is in progress.',
+        'Write outage in milliseconds since noticedAt. Omitted while the change is in progress.',
       ),
     ),
     steps: Type.Array(
       Type.Object(
         {
           name: text('Name of the step.'),
-          detail: Type.Optional(
-            text('For an earlier attempt: its epoch and member, and why it ended.'),
-          ),
+          detail: Type.Optional(text('Why an earlier attempt ended.')),
           afterMs: Type.Number({ description: 'Milliseconds since the start of the change.' }),
         },
         { description: 'One step of the change.' },
@@ -111,7 +108,7 @@ const interruptionSchema = Type.Object(
     cause: text('Why.'),
     unavailableMs: count('Write outage in milliseconds.'),
   },
-  { description: 'One period without writes.' },
+  { description: 'One outage.' },
 );
 
 const lastFailoverSchema = Type.Object(
@@ -277,8 +274,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     interruptions: Type.Optional(
       Type.Array(interruptionSchema, {
         ...listAtomic,
-        description:
-          'The latest periods without writes that ended without an election, newest first.',
+        description: 'The latest outages without an election, newest first.',
       }),
     ),
     oomKills: Type.Optional(

@@ -887,7 +887,7 @@ spec:
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
-                              description: Requirements that must all match.
+                              description: All must match.
                               items:
                                 type: object
                                 required:
@@ -915,12 +915,12 @@ spec:
                                       - Exists
                                       - DoesNotExist
                                     type: string
-                                    description: Comparison operator.
+                                    description: Operator.
                                   values:
                                     type: array
                                     maxItems: 32
                                     x-kubernetes-list-type: atomic
-                                    description: Values, only for In and NotIn.
+                                    description: Only for In and NotIn.
                                     items:
                                       type: string
                                       maxLength: 63
@@ -1524,7 +1524,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1552,12 +1552,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1585,7 +1585,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1613,12 +1613,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1676,7 +1676,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1704,12 +1704,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1737,7 +1737,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1765,12 +1765,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1828,7 +1828,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1856,12 +1856,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1889,7 +1889,7 @@ spec:
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
-                                description: Requirements that must all match.
+                                description: All must match.
                                 items:
                                   type: object
                                   required:
@@ -1917,12 +1917,12 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                       type: string
-                                      description: Comparison operator.
+                                      description: Operator.
                                     values:
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
-                                      description: Values, only for In and NotIn.
+                                      description: Only for In and NotIn.
                                       items:
                                         type: string
                                         maxLength: 63
@@ -3477,7 +3477,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -3584,7 +3584,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -3668,7 +3668,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -3696,12 +3696,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -3729,7 +3729,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -3757,12 +3757,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -3830,7 +3830,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -3858,12 +3858,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -3891,7 +3891,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -3919,12 +3919,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -3984,7 +3984,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4012,12 +4012,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4045,7 +4045,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all match.
+                                        description: All must match.
                                         items:
                                           type: object
                                           required:
@@ -4073,12 +4073,12 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: Comparison operator.
+                                              description: Operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: Values, only for In and NotIn.
+                                              description: Only for In and NotIn.
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -4146,7 +4146,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -4174,12 +4174,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -4207,7 +4207,7 @@ spec:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all match.
+                                            description: All must match.
                                             items:
                                               type: object
                                               required:
@@ -4235,12 +4235,12 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: Comparison operator.
+                                                  description: Operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: Values, only for In and NotIn.
+                                                  description: Only for In and NotIn.
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -6284,7 +6284,7 @@ spec:
                           - switchover
                           - restart
                         type: string
-                        description: Whether this was the first election, a failover, a switchover, or the start after a requested stop of the whole cluster.
+                        description: A restart follows a requested stop of the whole cluster.
                       cause:
                         type: string
                         description: Why.
@@ -6299,7 +6299,7 @@ spec:
                         description: When the failure was detected or writes were blocked (RFC 3339).
                       unavailableMs:
                         type: integer
-                        description: Write outage in milliseconds, until writes were stable. It includes earlier epochs with the same noticedAt. Omitted while the change is in progress.
+                        description: Write outage in milliseconds since noticedAt. Omitted while the change is in progress.
                       steps:
                         type: array
                         x-kubernetes-list-type: atomic
@@ -6316,21 +6316,21 @@ spec:
                               description: Name of the step.
                             detail:
                               type: string
-                              description: "For an earlier attempt: its epoch and member, and why it ended."
+                              description: Why an earlier attempt ended.
                             afterMs:
                               type: number
                               description: Milliseconds since the start of the change.
                 interruptions:
                   type: array
                   x-kubernetes-list-type: atomic
-                  description: The latest periods without writes that ended without an election, newest first.
+                  description: The latest outages without an election, newest first.
                   items:
                     type: object
                     required:
                       - at
                       - cause
                       - unavailableMs
-                    description: One period without writes.
+                    description: One outage.
                     properties:
                       at:
                         type: string
