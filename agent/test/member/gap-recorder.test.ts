@@ -70,6 +70,18 @@ test('commits count as waiting only while a client has one', async () => {
   assert.deepEqual(recorded, [['A waited for acknowledgements', 14_000, 16_020]]);
 });
 
+test('a single commit that waits for its acknowledgement is in no commit stage, and counts', async () => {
+  const { observed, recorded, time, run } = aPrimary();
+  await run(2_000);
+  const last = { atMs: time.nowMs, lacksAcknowledgements: true };
+  observed.commits = { last, waiting: [], waitedMs: 1_000 };
+  observed.observation = { semiSync: { waitSessions: 1 } };
+  await run(1_000);
+  observed.commits = null;
+  await run(100);
+  assert.deepEqual(recorded, [['A waited for acknowledgements', 11_000, 13_020]]);
+});
+
 test('nothing is proposed before the epoch is open, which 0.6.0 would take for its open', async () => {
   const open = anOpenCluster();
   const lineage = open.lineage.map((it) => ({ ...it, barrier: null }));

@@ -79,8 +79,9 @@ function whyBlocked(context: MemberContext, nowMs: number): Blocked | null {
     return { cause: 'did not accept clients' };
   if (hungSinceMs !== null) return { cause: 'did not respond', forMs: nowMs - hungSinceMs };
   if (observed.space === 'none') return { cause: 'had no disk space' };
-  if (commits === null || commits.waiting.length === 0 || commits.waitedMs < COMMIT_WAIT_MS)
-    return null;
+  if (commits === null || commits.waitedMs < COMMIT_WAIT_MS) return null;
+  // The session that waits for the acknowledgement is not among those in the commit stage.
+  if (commits.waiting.length === 0 && !observed.observation?.semiSync.waitSessions) return null;
   const { lacksAcknowledgements, atMs } = commits.last;
   const cause = lacksAcknowledgements ? 'waited for acknowledgements' : 'finished no commit';
   return { cause, forMs: nowMs - atMs + commits.waitedMs };
