@@ -115,7 +115,15 @@ async function measure(demo: DemoCluster, given: Case, stack: AsyncDisposableSta
   const restart = () => restartOf(demo, before.primary, faultUnixMs);
   const isStable = () => writer.since(faultMs).stableForMs >= given.stableMs;
   const isOver = async () => isStable() && (!isCrash || (await restart()) !== undefined);
-  while (performance.now() - faultMs < given.limitMs && !(await isOver())) await sleep(500);
+  const formerPids = () =>
+    processesOf(demo.data).flatMap(({ pid, words }) =>
+      words.includes(`/${before.primary}/`) ? pid : [],
+    );
+  while (performance.now() - faultMs < given.limitMs && !(await isOver())) {
+    // The local runtime replaces a frozen agent after two minutes, which a frozen node cannot do.
+    if (!isCrash) signalAll(formerPids(), 'SIGSTOP');
+    await sleep(500);
+  }
   const [writes, reads] = [writer.since(faultMs), reader.since(faultMs)];
   const seen = { isStable: isStable(), writes, reads, restart: await restart() };
   const load = [loadBefore, loadavg()[0]];
@@ -124,7 +132,7 @@ async function measure(demo: DemoCluster, given: Case, stack: AsyncDisposableSta
   await writeFile(join(given.logs, 'explain.txt'), (await demo.inProcess('explain', 'demo')).out);
   const failovers = after.failovers.filter((it) => it.epoch > epoch).toReversed();
 
-  if (!isCrash && !seen.isStable) signalAll([agentPid, mysqldPid], 'SIGCONT');
+  if (!isCrash && !seen.isStable) signalAll(formerPids(), 'SIGCONT');
   const acknowledged = [...writer.steady.acknowledged];
   return {
     ...setup,
