@@ -25,7 +25,7 @@ export class LogFile {
     await using file = await open(this.#path, 'r').catch(() => null);
     if (file === null) return [];
     const { size, ino } = await file.stat();
-    // Moved aside and begun anew.
+    // The log file was rotated or truncated.
     if (ino !== this.#inode || size < (this.#offset ?? 0)) this.#restart(ino, size);
     const from = this.#offset ?? 0;
     const buffer = Buffer.alloc(Math.max(0, size - from));
