@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { issueLinkKeys } from '@radondb/local-runtime/sites';
 import * as fc from 'fast-check';
-import { LinkKeys } from '../agent/src/links/keys.ts';
-import { Profiles } from '../agent/src/links/profiles.ts';
-import { splice } from '../agent/src/links/splice.ts';
+import { LinkKeys } from '../agent/src/ha/sites/keys.ts';
+import { Profiles } from '../agent/src/ha/sites/profiles.ts';
+import { splice } from '../agent/src/ha/sites/splice.ts';
 import { aLink, linkedSites, WRITER } from './support/linked-sites.ts';
 import { eventually } from './support/mysqld-sandbox.ts';
 

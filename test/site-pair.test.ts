@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/kube/resources';
-import { LinkKeys } from '../agent/src/links/keys.ts';
+import { LinkKeys } from '../agent/src/ha/sites/keys.ts';
 import { runCli } from '../cli/test/run-cli.ts';
 import { startApiServer } from '../lib/local-runtime/src/api-server/index.ts';
 import { clientOf } from '../lib/local-runtime/src/control-plane/connection.ts';

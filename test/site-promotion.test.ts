@@ -9,8 +9,8 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { issueLinkKeys } from '@radondb/local-runtime/sites';
-import { LinkKeys } from '../agent/src/links/keys.ts';
-import { PromotionNotices } from '../agent/src/links/promotion-notice.ts';
+import { LinkKeys } from '../agent/src/ha/sites/keys.ts';
+import { PromotionNotices } from '../agent/src/ha/sites/promotion-notice.ts';
 import { eventually } from './support/wait.ts';
 
 const [files] = await issueLinkKeys('east', 'west');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { it } from 'node:test';
-import { tryLogin } from '../agent/src/logins/try-login.ts';
+import { tryLogin } from '../agent/src/ha/logins/try-login.ts';
 import { connectToPrimary } from '../cli/src/transfer/connection.ts';
 import { checkSource } from '../lib/migration/src/check/check-source.ts';
 import { initialErrorPacket } from '../lib/proxy/src/protocol/error-packet.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, test } from 'node:test';
-import { AddressBook } from '../src/cluster/address-book.ts';
+import { AddressBook } from '../src/ha/cluster/address-book.ts';
 
 const NAME = 'demo-1.demo-members.shop.svc';
 

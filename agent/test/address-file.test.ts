@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openAddressBook } from '../src/cluster/address-file.ts';
+import { openAddressBook } from '../src/ha/cluster/address-file.ts';
 import { eventually } from './member/fakes/a-member.ts';
 
 test('addresses survive a restart, and a corrupt file is ignored', async (t) => {

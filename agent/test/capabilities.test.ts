@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CAPABILITIES, membersLacking } from '@radondb/api/agent-protocol';
-import { Cluster } from '../src/cluster/cluster.ts';
-import { ENTRY_CAPABILITIES, encodeEntry, encodeState } from '../src/core/entry-codec.ts';
+import { Cluster } from '../src/ha/cluster/cluster.ts';
+import { ENTRY_CAPABILITIES, encodeEntry, encodeState } from '../src/ha/core/entry-codec.ts';
 
 const NEWER = { capabilities: [...CAPABILITIES, 'future'] };
 

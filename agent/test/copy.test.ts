@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { whyCopied } from '../src/copy/copied-pod.ts';
-import { isTakenOver, requireOwnVolume } from '../src/copy/copied-volume.ts';
+import { whyCopied } from '../src/ha/copy/copied-pod.ts';
+import { isTakenOver, requireOwnVolume } from '../src/ha/copy/copied-volume.ts';
 
 const home = { namespace: 'shop', uid: 'namespace-1' };
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MemberHealth } from '@radondb/api';
-import { HealthSender } from '../src/cluster/health-sender.ts';
-import type { HealthTable } from '../src/cluster/health-table.ts';
-import { peersOf } from '../src/http/peers-of.ts';
+import { HealthSender } from '../src/ha/cluster/health-sender.ts';
+import type { HealthTable } from '../src/ha/cluster/health-table.ts';
+import { peersOf } from '../src/ha/cluster/peers-of.ts';
 
 const HEALTH = { member: 'demo-0' } as MemberHealth;
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Findings } from '../src/member/findings.ts';
-import { reportMembership } from '../src/member/membership/change-voters.ts';
+import { Findings } from '../src/ha/member/findings.ts';
+import { reportMembership } from '../src/ha/member/membership/change-voters.ts';
 
 test('MembersAsWanted shows the current state of a joiner, and is logged once', (t) => {
   const warn = t.mock.fn();

@@ -4,8 +4,12 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { spaceOf } from '@radondb/runtime/files';
 import { nodeDiskOf, reservedPercentOf } from '../src/config/node-disk.ts';
-import { isDiskAtRisk } from '../src/core/binlog-purge.ts';
-import { classifySpace, describeSpace, endsStatementBelowBytes } from '../src/core/disk-space.ts';
+import { isDiskAtRisk } from '../src/ha/core/binlog-purge.ts';
+import {
+  classifySpace,
+  describeSpace,
+  endsStatementBelowBytes,
+} from '../src/ha/core/disk-space.ts';
 
 const aDisk = (freePercentAtStart, totalBytes = 500e9) => ({ freePercentAtStart, totalBytes });
 const hasSecondDevice =

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { eventually } from '../../test/support/wait.ts';
-import { AddressBook } from '../src/cluster/address-book.ts';
-import { PeerGuard } from '../src/cluster/peer-guard.ts';
+import { AddressBook } from '../src/ha/cluster/address-book.ts';
+import { PeerGuard } from '../src/ha/cluster/peer-guard.ts';
 import { aConfig, SILENT } from './member/fakes/a-member.ts';
 
 const [HOME, ELSEWHERE, MESH] = ['10.0.0.2', '10.9.0.2', '127.0.0.6'];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keepBacklogAnnotated } from '../src/kube/pod-backlog.ts';
+import { keepBacklogAnnotated } from '../src/ha/kube/pod-backlog.ts';
 import { SILENT } from './member/fakes/a-member.ts';
 
 test('the pod is annotated when the backlog changes much, and again after a failed request', async () => {

@@ -8,8 +8,8 @@ import { ConfigError } from '@radondb/runtime';
 import { RouteTable } from '../../lib/proxy/src/route-table.ts';
 import { readSettings } from '../src/config/config.ts';
 import { saveStartedConfig } from '../src/config/started-with.ts';
-import { EMPTY_CLUSTER } from '../src/core/cluster-log.ts';
-import { keepPodRoles, rolesToWrite } from '../src/kube/pod-roles.ts';
+import { EMPTY_CLUSTER } from '../src/ha/core/cluster-log.ts';
+import { keepPodRoles, rolesToWrite } from '../src/ha/kube/pod-roles.ts';
 import { eventually, SILENT } from './member/fakes/a-member.ts';
 
 const CLUSTER: ClusterConfig = {

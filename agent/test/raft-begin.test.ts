@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { TlsFiles } from '@radondb/agent-client';
-import { openRaft } from '../src/cluster/raft-node.ts';
+import { openRaft } from '../src/ha/cluster/raft-node.ts';
 import { Authority, NO_OPENSSL } from './http/certificates.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 

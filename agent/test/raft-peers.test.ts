@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { maySpeakFor } from '../src/cluster/raft-node.ts';
+import { maySpeakFor } from '../src/ha/cluster/raft-node.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 test('a certificate is valid for its own raft node, or for one that is not known yet', () => {

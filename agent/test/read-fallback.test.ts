@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RouteTable } from '@radondb/proxy';
-import { HealthTable } from '../src/cluster/health-table.ts';
-import { allReplicasLag, FallbackRouter, OVERLAP_MS } from '../src/cluster/read-fallback.ts';
-import { routeOf } from '../src/cluster/routing.ts';
-import { keepPodRoles } from '../src/kube/pod-roles.ts';
+import { HealthTable } from '../src/ha/cluster/health-table.ts';
+import { allReplicasLag, FallbackRouter, OVERLAP_MS } from '../src/ha/cluster/read-fallback.ts';
+import { routeOf } from '../src/ha/cluster/routing.ts';
+import { keepPodRoles } from '../src/ha/kube/pod-roles.ts';
 import { aHealth, anOpenCluster, gtids } from './core/builders.ts';
 import { aConfig, eventually, SILENT } from './member/fakes/a-member.ts';
 

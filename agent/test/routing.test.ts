@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberHealth, Route } from '@radondb/api';
-import { HealthTable } from '../src/cluster/health-table.ts';
-import { Absence, routeOf } from '../src/cluster/routing.ts';
+import { HealthTable } from '../src/ha/cluster/health-table.ts';
+import { Absence, routeOf } from '../src/ha/cluster/routing.ts';
 import { aHealth, anOpenCluster } from './core/builders.ts';
 
 const state = anOpenCluster();

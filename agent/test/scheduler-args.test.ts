@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { schedulerArgs } from '../src/mysqld/server-args.ts';
+import { schedulerArgs } from '../src/ha/mysqld/process/server-args.ts';
 
 it('repeats a disabled event scheduler on the command line, which overrides my.cnf', () => {
   const closed = '[mysqld]\nevent_scheduler = OFF\n';

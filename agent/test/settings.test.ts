@@ -4,9 +4,9 @@ import { type ClusterConfig, MEMBER_PORTS } from '@radondb/api';
 import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client';
 import { DAMAGED, IN_USE, MysqldStartError } from '@radondb/mysql/server';
 import { untilEnabled } from '../src/config/until-enabled.ts';
-import { CheckedConfig } from '../src/settings/checked-config.ts';
-import { settingChanges } from '../src/settings/setting-changes.ts';
-import { Settings, SettingsRefusedError, withSettings } from '../src/settings/settings.ts';
+import { CheckedConfig } from '../src/ha/settings/checked-config.ts';
+import { settingChanges } from '../src/ha/settings/setting-changes.ts';
+import { Settings, SettingsRefusedError, withSettings } from '../src/ha/settings/settings.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { PodPatch } from '../src/kube/patch-pod.ts';
-import { keepSilentPodsOut, notReady } from '../src/kube/silent-pods.ts';
+import type { PodPatch } from '../src/ha/kube/patch-pod.ts';
+import { keepSilentPodsOut, notReady } from '../src/ha/kube/silent-pods.ts';
 import { eventually, SILENT } from './member/fakes/a-member.ts';
 
 const IDENTITY = {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tryLogin } from '../src/logins/try-login.ts';
+import { tryLogin } from '../src/ha/logins/try-login.ts';
 
 /** The first packet of a server that has every capability, and therefore offers TLS. */
 function greeting(): Buffer {

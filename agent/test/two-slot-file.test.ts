@@ -3,7 +3,7 @@ import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
-import { newestOf, readBytes, TwoSlotFile } from '../src/disk/two-slot-file.ts';
+import { newestOf, readBytes, TwoSlotFile } from '../src/ha/disk/two-slot-file.ts';
 
 const SLOT = 4096;
 

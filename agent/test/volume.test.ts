@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { it } from 'node:test';
-import { openVolume } from '../src/disk/volume.ts';
+import { openVolume } from '../src/ha/disk/volume.ts';
 
 it("counts a process's own writes on a file system without a block device, such as NFS", async (t) => {
   const volume = await openVolume('/proc');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rolesToWrite } from '../src/kube/pod-roles.ts';
-import { SERVICE_UPDATE_MS, WriteService } from '../src/kube/write-service.ts';
+import { rolesToWrite } from '../src/ha/kube/pod-roles.ts';
+import { SERVICE_UPDATE_MS, WriteService } from '../src/ha/kube/write-service.ts';
 import { anOpenCluster } from './core/builders.ts';
 import { aMember, eventually } from './member/fakes/a-member.ts';
 

@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { DumpSession } from '../../agent/src/binlog-endpoint/dump-session.ts';
-import { binlogAccount } from '../../agent/src/mysqld/binlog-account.ts';
+import { DumpSession } from '../../agent/src/features/change-data-capture/dump-session.ts';
+import { binlogAccount } from '../../agent/src/features/change-data-capture/binlog-account.ts';
 import { EMPTY_GTIDS, parseGtidSet } from '../../lib/api/src/gtid.ts';
 import { agentPassword } from '../../test/support/agent-login.ts';
 import {

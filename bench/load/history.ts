@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { EMPTY_PERIOD, statementOf } from '@radondb/api/history';
-import { HistoryFiles } from '../../agent/src/history/files.ts';
+import { HistoryFiles } from '../../agent/src/features/history/files.ts';
 import { kubectlOf } from '../../test/support/demo-kubectl.ts';
 import { scrape } from '../../test/support/monitoring/exposition.ts';
 import mysql from '../../test/support/mysql2.ts';

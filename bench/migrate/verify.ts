@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
-import { verifyAccount } from '../../agent/src/mysqld/verify-account.ts';
+import { verifyAccount } from '../../agent/src/ha/mysqld/accounts/verify-account.ts';
 import { startWorker } from '../../agent/src/workers/start-worker.ts';
 import { agentPassword } from '../../test/support/agent-login.ts';
 import { DemoCluster } from '../../test/support/radondb-command.ts';

@@ -5,7 +5,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids, equalGtids } from '@radondb/api';
-import { mysqldLayout } from '../../agent/src/mysqld/layout.ts';
+import { mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
 import {
   DEADLINE_MS,
   eventually,

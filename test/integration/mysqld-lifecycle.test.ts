@@ -11,10 +11,10 @@ import {
   createMysqldServer,
   MysqldStartError,
   MysqldStateError,
-} from '../../agent/src/mysqld/index.ts';
-import { BASE_FILE, mysqldLayout } from '../../agent/src/mysqld/layout.ts';
-import { RelayWriteback } from '../../agent/src/mysqld/relay-writeback.ts';
-import { StartMarker } from '../../agent/src/mysqld/start-marker.ts';
+} from '../../agent/src/ha/mysqld/index.ts';
+import { BASE_FILE, mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
+import { RelayWriteback } from '../../agent/src/ha/mysqld/files/relay-writeback.ts';
+import { StartMarker } from '../../agent/src/ha/mysqld/files/start-marker.ts';
 import { DISCONNECTED } from '../support/disconnected.ts';
 import {
   eventually,

@@ -12,8 +12,8 @@ import {
   writeExporterOptions,
 } from '../../agent/src/config/exporter-account.ts';
 import { ServerMetrics } from '../../agent/src/metrics/server-metrics.ts';
-import { createMysqldServer } from '../../agent/src/mysqld/index.ts';
-import type { ControlledMysqld } from '../../agent/src/ports.ts';
+import { createMysqldServer } from '../../agent/src/ha/mysqld/index.ts';
+import type { ControlledMysqld } from '../../agent/src/ha/ports.ts';
 import { withExporter } from '../../controller/src/kinds/cluster/resources/exporter.ts';
 import { parseExposition, scrape } from '../support/monitoring/exposition.ts';
 import { skipWithout, startServer } from '../support/monitoring/programs.ts';

@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { TlsReloader } from '../../agent/src/settings/tls-reloader.ts';
+import { TlsReloader } from '../../agent/src/ha/settings/tls-reloader.ts';
 import { checkServerCertificate } from '../../controller/src/certificates/server-certificate.ts';
 import { TlsFiles } from '../../lib/agent-client/src/tls-files.ts';
 import { corporateCertificate, plainCertificate } from '../support/corporate-ca.ts';

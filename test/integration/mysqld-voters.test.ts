@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids } from '@radondb/api';
-import type { ReplicaAccount } from '../../agent/src/ports.ts';
+import type { ReplicaAccount } from '../../agent/src/ha/ports.ts';
 import { DISCONNECTED } from '../support/disconnected.ts';
 import mysql from '../support/mysql2.ts';
 import {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { restoreLayout } from '../../agent/src/mysqld/restored-folders.ts';
+import { restoreLayout } from '../../agent/src/ha/mysqld/files/restored-folders.ts';
 import { processesOf } from '../chaos/process-check.ts';
 import { addressOf, type Site, until } from '../support/site.ts';
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type GtidSet, gtidsOfUuid, isEmptyGtids, subtractGtids, unionGtids } from '@radondb/api';
 import type { RowDataPacket } from 'mysql2/promise';
-import type { ControlledMysqld, RewindOutcome } from '../../agent/src/ports.ts';
+import type { ControlledMysqld, RewindOutcome } from '../../agent/src/ha/ports.ts';
 import type { Random } from '../checker/random.ts';
 import mysql, { type Connection } from '../support/mysql2.ts';
 import {
@@ -217,7 +217,7 @@ async function cloneFrom(donor: SandboxMember, { server }: SandboxMember): Promi
   await server.dropPrevious();
 }
 
-/** What the elected does (agent/src/member/election/promote.ts), with everything that it has. Resolves to its content before it wrote. */
+/** What the elected does (agent/src/ha/member/election/promote.ts), with everything that it has. Resolves to its content before it wrote. */
 async function promote(next: SandboxMember): Promise<GtidSet> {
   const { sql } = next.server;
   const held = await sql.content();

@@ -20,10 +20,10 @@ import {
 import type { MysqlInstallation } from '@radondb/binaries';
 import { BINLOG_INDEX, scanBinlog } from '@radondb/mysql/binlog';
 import type { Connection } from 'mysql2/promise';
-import { type MysqldLayout, mysqldLayout } from '../../agent/src/mysqld/layout.ts';
-import { type RewindStage, rewindBinlog } from '../../agent/src/mysqld/rewind.ts';
-import { StartMarker } from '../../agent/src/mysqld/start-marker.ts';
-import type { ControlledMysqld } from '../../agent/src/ports.ts';
+import { type MysqldLayout, mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
+import { type RewindStage, rewindBinlog } from '../../agent/src/ha/mysqld/files/rewind.ts';
+import { StartMarker } from '../../agent/src/ha/mysqld/files/start-marker.ts';
+import type { ControlledMysqld } from '../../agent/src/ha/ports.ts';
 import type { Random } from '../checker/random.ts';
 import {
   type MysqldSandbox,

@@ -3,7 +3,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { timelineFolder } from '@radondb/api/backup';
 import { EMPTY_GTIDS, subtractGtids } from '@radondb/api/gtid';
-import { ensureBackupAccount } from '../../agent/src/mysqld/backup-account.ts';
+import { ensureBackupAccount } from '../../agent/src/ha/mysqld/accounts/backup-account.ts';
 import { archiveGtids } from '../../lib/backup/src/archiver/fill.ts';
 import { takeBackup } from '../../lib/backup/src/job/take-backup.ts';
 import { VolumeStore } from '../../lib/backup/src/store/volume-store.ts';

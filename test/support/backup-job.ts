@@ -12,7 +12,7 @@ import {
   parseJobResult,
 } from '@radondb/api/backup';
 import { pino } from 'pino';
-import { openClusterSource } from '../../agent/src/backup-job/cluster-source.ts';
+import { openClusterSource } from '../../agent/src/features/backup/job/cluster-source.ts';
 import { podEnvironment } from '../../agent/src/config/pod-settings.ts';
 import type { DemoCluster } from './radondb-command.ts';
 

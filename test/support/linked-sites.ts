@@ -2,9 +2,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { issueLinkKeys } from '@radondb/local-runtime/sites';
-import { EMPTY_CLUSTER } from '../../agent/src/core/cluster-log.ts';
-import { Link } from '../../agent/src/links/link.ts';
-import { ensureLinkAccount } from '../../agent/src/mysqld/site-accounts.ts';
+import { EMPTY_CLUSTER } from '../../agent/src/ha/core/cluster-log.ts';
+import { Link } from '../../agent/src/ha/sites/link.ts';
+import { ensureLinkAccount } from '../../agent/src/ha/mysqld/accounts/site-accounts.ts';
 import { eventually, NEVER } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';
 

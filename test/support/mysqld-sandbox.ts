@@ -12,9 +12,9 @@ import {
   type AgentCredentials,
   HA_TIMES,
 } from '../../agent/src/config/agent-config.ts';
-import { createMysqldServer } from '../../agent/src/mysqld/index.ts';
-import { isStoppedProcess } from '../../agent/src/mysqld/process-state.ts';
-import type { ControlledMysqld, ReplicationSource } from '../../agent/src/ports.ts';
+import { createMysqldServer } from '../../agent/src/ha/mysqld/index.ts';
+import { isStoppedProcess } from '../../agent/src/ha/mysqld/process/process-state.ts';
+import type { ControlledMysqld, ReplicationSource } from '../../agent/src/ha/ports.ts';
 import mysql, { type Connection } from './mysql2.ts';
 import { dataTemplate, templateSecret } from './mysqld-template.ts';
 import { freePorts } from './ports.ts';

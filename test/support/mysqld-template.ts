@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { cp, link, mkdir, mkdtemp, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { AgentConfig, AgentCredentials } from '../../agent/src/config/agent-config.ts';
-import { initFileContent } from '../../agent/src/mysqld/init-sql.ts';
-import { initialiseArgs } from '../../agent/src/mysqld/server-args.ts';
+import { initFileContent } from '../../agent/src/ha/mysqld/accounts/init-sql.ts';
+import { initialiseArgs } from '../../agent/src/ha/mysqld/process/server-args.ts';
 
 /** Shared by all test processes of this checkout; `npm run clean` removes it. */
 const FOLDER = path.join(import.meta.dirname, '../../.build/mysqld-templates');

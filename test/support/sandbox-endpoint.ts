@@ -2,8 +2,11 @@
 
 import { readBinlogAccounts } from '@radondb/mysql/accounts';
 import { Sessions } from '@radondb/mysql/client';
-import type { FromEndpoint, OtherMember } from '../../agent/src/binlog-endpoint/messages.ts';
-import { binlogAccount } from '../../agent/src/mysqld/binlog-account.ts';
+import type {
+  FromEndpoint,
+  OtherMember,
+} from '../../agent/src/features/change-data-capture/messages.ts';
+import { binlogAccount } from '../../agent/src/features/change-data-capture/binlog-account.ts';
 import { startWorker } from '../../agent/src/workers/start-worker.ts';
 import {
   DEADLINE_MS,

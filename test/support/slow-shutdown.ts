@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { mysqldLayout, SOCKET_FILE } from '../../agent/src/mysqld/layout.ts';
+import { mysqldLayout, SOCKET_FILE } from '../../agent/src/ha/mysqld/layout.ts';
 import { eventually } from './wait.ts';
 
 /** Waits until a member's mysqld begins to shut down, and then freezes it for a time. */

@@ -3,7 +3,7 @@
 import type { BackupConfig } from '@radondb/api';
 import type { HaSettings, SiteSettings, WantedMember } from '@radondb/api/agent-protocol';
 import type { ComparedSettings } from '@radondb/api/my-cnf';
-import type { PauseLimits } from '../core/pause.ts';
+import type { PauseLimits } from '../ha/core/pause.ts';
 import type { NodeDisk } from './node-disk.ts';
 
 /** A program and its leading arguments, such as a dynamic loader followed by mysqld. */

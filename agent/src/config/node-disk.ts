@@ -1,7 +1,7 @@
 /** A volume on the node's own disk, where the kubelet evicts pods long before the disk is full. */
 import { stat } from 'node:fs/promises';
 import { spaceOf } from '@radondb/runtime/files';
-import { classifySpace } from '../core/disk-space.ts';
+import { classifySpace } from '../ha/core/disk-space.ts';
 
 export interface NodeDisk {
   readonly freePercentAtStart: number;

@@ -15,9 +15,9 @@ import type { Disconnections } from '@radondb/proxy';
 import type { Clock, Logger, Role, Task } from '@radondb/runtime';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import type { ClusterState } from '../core/cluster-log.ts';
-import type { MysqlObservation, Peers } from '../ports.ts';
-import type { PeerSiteStatus } from '../site-ports.ts';
+import type { ClusterState } from '../ha/core/cluster-log.ts';
+import type { MysqlObservation, Peers } from '../ha/ports.ts';
+import type { PeerSiteStatus } from '../ha/site-ports.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */
 export interface BackgroundTask extends Pick<Task, 'name' | 'runsOn'> {

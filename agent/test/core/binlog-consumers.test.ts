@@ -8,7 +8,7 @@ import {
   withoutReplaced,
   withProgress,
   withRefusal,
-} from '../../src/core/binlog-consumers.ts';
+} from '../../src/ha/core/binlog-consumers.ts';
 
 const DAY = 86_400_000;
 const stream = (position: string, more = {}) => ({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gtids } from '../../../lib/backup/test/archiver/an-archive.ts';
-import { planPurge, replicatingMembers } from '../../src/core/binlog-purge.ts';
+import { planPurge, replicatingMembers } from '../../src/ha/core/binlog-purge.ts';
 
 const MIB = 1024 ** 2;
 const HOUR = 3_600_000;

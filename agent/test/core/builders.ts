@@ -1,7 +1,7 @@
 /** Test data builders. By default the members are A, B and C, with UUIDs ending in 1, 2 and 3. */
 import { type GtidSet, type MemberHealth, parseGtidSet } from '@radondb/api';
 import * as fc from 'fast-check';
-import type { Promised } from '../../src/core/choose.ts';
+import type { Promised } from '../../src/ha/core/choose.ts';
 import {
   applyEntry,
   type ClusterEntry,
@@ -11,9 +11,9 @@ import {
   type OpenEntry,
   type Primaryship,
   type RevokeEntry,
-} from '../../src/core/cluster-log.ts';
-import type { LeaderView, MemberObservation } from '../../src/core/coordinate.ts';
-import type { MemberView } from '../../src/core/member-step.ts';
+} from '../../src/ha/core/cluster-log.ts';
+import type { LeaderView, MemberObservation } from '../../src/ha/core/coordinate.ts';
+import type { MemberView } from '../../src/ha/core/member-step.ts';
 
 export function uuid(n: number): string {
   return `00000000-0000-4000-8000-${String(n).padStart(12, '0')}`;

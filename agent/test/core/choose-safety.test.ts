@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { containsGtids } from '@radondb/api';
 import * as fc from 'fast-check';
 import { testSeed } from '../../../test/support/seed.ts';
-import { choosePrimary } from '../../src/core/choose.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
 import { aCluster, aPromise, elect, found, gtids, open, revoke } from './builders.ts';
 
 const BASE = '1:1-4';

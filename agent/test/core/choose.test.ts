@@ -8,8 +8,8 @@ import {
   historyOf,
   type Promised,
   voidContent,
-} from '../../src/core/choose.ts';
-import type { ClusterState, Primaryship } from '../../src/core/cluster-log.ts';
+} from '../../src/ha/core/choose.ts';
+import type { ClusterState, Primaryship } from '../../src/ha/core/cluster-log.ts';
 import {
   aCluster,
   anOpenCluster,

@@ -11,7 +11,7 @@ import {
   lastOpened,
   quorumOf,
   wantedVoters,
-} from '../../src/core/cluster-log.ts';
+} from '../../src/ha/core/cluster-log.ts';
 import { aCluster, anOpenCluster, anyEntry, elect, found, open, revoke } from './builders.ts';
 
 function refusal(state: Parameters<typeof applyEntry>[0], entry: ClusterEntry): string {

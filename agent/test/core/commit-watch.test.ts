@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commitWaitOf, watchCommits } from '../../src/core/commit-watch.ts';
-import { PauseShare } from '../../src/core/pause-share.ts';
+import { commitWaitOf, watchCommits } from '../../src/ha/core/commit-watch.ts';
+import { PauseShare } from '../../src/ha/core/pause-share.ts';
 import { gtids } from './builders.ts';
 
 const MIB = 1024 ** 2;

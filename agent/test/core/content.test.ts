@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { containsGtids, isEmptyGtids, subtractGtids, unionGtids } from '@radondb/api';
 import * as fc from 'fast-check';
-import { beyond, isWholeAgain, lostIn, planFollow } from '../../src/core/content.ts';
+import { beyond, isWholeAgain, lostIn, planFollow } from '../../src/ha/core/content.ts';
 import { anyGtids, anyPrimaryship, aPrimaryship, gtids, uuid } from './builders.ts';
 
 const second = aPrimaryship({

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { COORDINATION_TIMES, coordinate, type LeaderDecision } from '../../src/core/coordinate.ts';
+import {
+  COORDINATION_TIMES,
+  coordinate,
+  type LeaderDecision,
+} from '../../src/ha/core/coordinate.ts';
 import {
   aCluster,
   aHealth,

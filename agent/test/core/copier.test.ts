@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { coordinate } from '../../src/core/coordinate.ts';
-import { MIGRATING } from '../../src/core/migration.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
+import { MIGRATING } from '../../src/ha/core/migration.ts';
 import { aCluster, aLeaderView, aPromise, elect, found, revoke } from './builders.ts';
 
 /** B was copying the source when its epoch ended. */

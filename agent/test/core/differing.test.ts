@@ -1,8 +1,8 @@
 /** Elections while a row comparison has found that B differs from the primary A. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { choosePrimary, type Promised } from '../../src/core/choose.ts';
-import { coordinate } from '../../src/core/coordinate.ts';
+import { choosePrimary, type Promised } from '../../src/ha/core/choose.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
 import {
   aCluster,
   aHealth,

@@ -7,8 +7,8 @@ import {
   endsStatementBelowBytes,
   lowBelowBytes,
   stopsBelowBytes,
-} from '../../src/core/disk-space.ts';
-import { FillRate } from '../../src/core/fill-rate.ts';
+} from '../../src/ha/core/disk-space.ts';
+import { FillRate } from '../../src/ha/core/fill-rate.ts';
 
 const MIB = 1024 ** 2;
 const GIB = 1024 * MIB;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DiskUsage, type SessionSample } from '../../src/core/disk-usage.ts';
+import { DiskUsage, type SessionSample } from '../../src/ha/core/disk-usage.ts';
 
 const GIB = 1024 ** 3;
 const HOUR = 3_600_000;

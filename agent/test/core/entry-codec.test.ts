@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import * as fc from 'fast-check';
-import { applyEntry, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
+import { applyEntry, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
 import {
   ClusterLogFormatError,
   decodeEntry,
   decodeState,
   encodeEntry,
   encodeState,
-} from '../../src/core/entry-codec.ts';
+} from '../../src/ha/core/entry-codec.ts';
 import { anOpenCluster, anyEntry, revoke } from './builders.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

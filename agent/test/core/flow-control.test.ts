@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { backlogOf, withSample } from '../../src/core/backlog.ts';
-import { MAX_DELAY_MS, NOT_THROTTLING, nextFlowState } from '../../src/core/flow-control.ts';
+import { backlogOf, withSample } from '../../src/ha/core/backlog.ts';
+import { MAX_DELAY_MS, NOT_THROTTLING, nextFlowState } from '../../src/ha/core/flow-control.ts';
 import { Random } from './model/random.ts';
 
 const STEP_MS = 10;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { coordinate } from '../../src/core/coordinate.ts';
-import { Isolation } from '../../src/core/isolation.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
+import { Isolation } from '../../src/ha/core/isolation.ts';
 import { aHealth, aLeaderView, aSight } from './builders.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { Lateness, timeoutExtensionMs } from '../../src/core/lateness.ts';
+import { Lateness, timeoutExtensionMs } from '../../src/ha/core/lateness.ts';
 
 suite('the scheduling delay of an agent', () => {
   test('is the longest recent delay, halved every 30 s', () => {

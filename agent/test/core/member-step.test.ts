@@ -6,7 +6,7 @@ import {
   type MemberView,
   nextMemberStep,
   START_AFTER_ELECT_MS,
-} from '../../src/core/member-step.ts';
+} from '../../src/ha/core/member-step.ts';
 import { aCluster, aMemberView, anOpenCluster, elect, found, revoke } from './builders.ts';
 
 function next(change: Partial<MemberView>): string {

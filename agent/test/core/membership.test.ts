@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { ClusterEntry } from '../../src/core/cluster-log.ts';
+import type { ClusterEntry } from '../../src/ha/core/cluster-log.ts';
 import {
   type MembershipView,
   nextMembershipStep,
   type ObservedMember,
   type RaftMember,
-} from '../../src/core/membership.ts';
+} from '../../src/ha/core/membership.ts';
 import { anOpenCluster } from './builders.ts';
 
 const wanted = (...names: readonly string[]): ClusterEntry => ({

@@ -1,7 +1,7 @@
 /** The protocol model with rebuilds, and the orders of events that random runs rarely reach. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { choosePrimary } from '../../src/core/choose.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
 import { proposeRevoke } from './model/leader.ts';
 import { VOLUNTARY } from './model/repair.ts';
 import { type Rules, SOUND } from './model/rules.ts';

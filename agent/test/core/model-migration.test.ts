@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EMPTY_GTIDS } from '@radondb/api';
-import { choosePrimary } from '../../src/core/choose.ts';
-import { applyEntry } from '../../src/core/cluster-log.ts';
-import { nextMemberStep } from '../../src/core/member-step.ts';
-import { whyNotFinal } from '../../src/core/migration.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
+import { applyEntry } from '../../src/ha/core/cluster-log.ts';
+import { nextMemberStep } from '../../src/ha/core/member-step.ts';
+import { whyNotFinal } from '../../src/ha/core/migration.ts';
 import { type MigrationOptions, runMigration } from './migration/run.ts';
 
 const RUNS = Math.ceil(Number(process.env['MODEL_RUNS'] ?? 200) / 5);

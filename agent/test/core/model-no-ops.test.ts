@@ -1,5 +1,5 @@
 /** The protocol model with clients that run FLUSH on replicas. */
-import { applyEntry } from '../../src/core/cluster-log.ts';
+import { applyEntry } from '../../src/ha/core/cluster-log.ts';
 import { testMutations, testWorlds } from './model/suites.ts';
 
 testWorlds([

@@ -1,9 +1,9 @@
 /** The protocol model and the simulation on raft while members run two MySQL series (U3 to U6). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { choosePrimary } from '../../src/core/choose.ts';
-import { applyEntry } from '../../src/core/cluster-log.ts';
-import { neededSeries } from '../../src/core/series.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
+import { applyEntry } from '../../src/ha/core/cluster-log.ts';
+import { neededSeries } from '../../src/ha/core/series.ts';
 import { testMutations, testWorlds } from './model/suites.ts';
 import { FAULTS } from './protocol/faults.ts';
 import { hunt } from './protocol/hunt.ts';

@@ -1,7 +1,7 @@
 /** Readers replicate, but never vote, acknowledge commits or become primary. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { choosePrimary } from '../../src/core/choose.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
 import {
   applyEntry,
   type ClusterEntry,
@@ -9,16 +9,16 @@ import {
   delayOf,
   isReader,
   wantedVoters,
-} from '../../src/core/cluster-log.ts';
-import { coordinate } from '../../src/core/coordinate.ts';
-import { nextMemberStep } from '../../src/core/member-step.ts';
+} from '../../src/ha/core/cluster-log.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
+import { nextMemberStep } from '../../src/ha/core/member-step.ts';
 import {
   type MembershipView,
   nextMembershipStep,
   type ObservedMember,
   type RaftMember,
-} from '../../src/core/membership.ts';
-import { acknowledges } from '../../src/core/voter-change.ts';
+} from '../../src/ha/core/membership.ts';
+import { acknowledges } from '../../src/ha/core/voter-change.ts';
 import {
   aHealth,
   aLeaderView,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { choosePrimary } from '../../src/core/choose.ts';
-import { applyEntry } from '../../src/core/cluster-log.ts';
-import { coordinate } from '../../src/core/coordinate.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
+import { applyEntry } from '../../src/ha/core/cluster-log.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
 import { aLeaderView, anOpenCluster, aPromise, gtids, revoke } from './builders.ts';
 
 const { state } = applyEntry(anOpenCluster(), revoke(2));

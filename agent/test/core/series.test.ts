@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededSeries, otherSeriesAmong, whyNotSwitchTo } from '../../src/core/series.ts';
+import { neededSeries, otherSeriesAmong, whyNotSwitchTo } from '../../src/ha/core/series.ts';
 
 const live = (series) => ({ series, live: true });
 const down = (series) => ({ series, live: false });

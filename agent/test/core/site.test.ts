@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
-import { choosePrimary } from '../../src/core/choose.ts';
-import { applyEntry, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
-import { decodeState, encodeEntry, encodeState } from '../../src/core/entry-codec.ts';
-import { upstreamOf } from '../../src/core/site.ts';
-import { siteFinding } from '../../src/core/site-findings.ts';
-import { foundingSite, nextSiteStep } from '../../src/core/site-step.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
+import { applyEntry, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
+import { decodeState, encodeEntry, encodeState } from '../../src/ha/core/entry-codec.ts';
+import { upstreamOf } from '../../src/ha/core/site.ts';
+import { siteFinding } from '../../src/ha/core/site-findings.ts';
+import { foundingSite, nextSiteStep } from '../../src/ha/core/site-step.ts';
 
 const [U, V] = ['a', 'b'].map((it) => `${it.repeat(8)}-0000-4000-8000-000000000000`);
 const WEST = { self: 'west', peer: 'east', role: 'standby', term: 0, dataTerm: 0, sinceMs: 5 };

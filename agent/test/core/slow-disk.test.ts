@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fasterVoter, withSync } from '../../src/core/slow-disk.ts';
+import { fasterVoter, withSync } from '../../src/ha/core/slow-disk.ts';
 import { aHealth, anOpenCluster, elect, open, revoke } from './builders.ts';
 
 const ON = { enabled: true, delayMs: 0, onSlowDisk: true };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { HealthTable } from '../../src/cluster/health-table.ts';
-import { routeOf } from '../../src/cluster/routing.ts';
-import { coordinate } from '../../src/core/coordinate.ts';
+import { HealthTable } from '../../src/ha/cluster/health-table.ts';
+import { routeOf } from '../../src/ha/cluster/routing.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
 import {
   aHealth,
   aLeaderView,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { coordinate } from '../../src/core/coordinate.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
 import {
   aHealth,
   aLeaderView,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { acknowledgementsFor, quorumOf } from '../../src/core/cluster-log.ts';
-import { acknowledges, planVoterChange } from '../../src/core/voter-change.ts';
+import { acknowledgementsFor, quorumOf } from '../../src/ha/core/cluster-log.ts';
+import { acknowledges, planVoterChange } from '../../src/ha/core/voter-change.ts';
 
 const names = (n: number): readonly string[] => 'ABCDEFGH'.slice(0, n).split('');
 const config = (n: number) => ({ version: 7, voters: names(n), w: acknowledgementsFor(n) });

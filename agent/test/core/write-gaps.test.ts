@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { unavailableMs } from '@radondb/api/status';
-import { applyEntry, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
-import { WriteGaps } from '../../src/core/write-gaps.ts';
+import { applyEntry, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
+import { WriteGaps } from '../../src/ha/core/write-gaps.ts';
 
 const OPEN = { kind: 'open', epoch: 1, barrier: 'b', atMs: 13_000, steps: [] };
 const applyAll = (state, entries) => entries.reduce((s, it) => applyEntry(s, it).state, state);

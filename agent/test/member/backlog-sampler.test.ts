@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Observer } from '../../src/member/health/observer.ts';
-import { sampleBacklog } from '../../src/member/replica/backlog-sampler.ts';
+import { Observer } from '../../src/ha/member/health/observer.ts';
+import { sampleBacklog } from '../../src/ha/member/replica/backlog-sampler.ts';
 import { aMember, eventually, OPEN_UNDER_A } from './fakes/a-member.ts';
 
 test("the backlog comes from the observer's reading, or from a query if there is none", async (t) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commitsNeedLogin, endLoginDeadlock } from '../../src/member/primary/blocked-logins.ts';
+import { commitsNeedLogin, endLoginDeadlock } from '../../src/ha/member/primary/blocked-logins.ts';
 import { elect, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, OPEN_UNDER_A } from './fakes/a-member.ts';
 

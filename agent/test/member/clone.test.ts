@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import { aborted, pause } from '@radondb/runtime';
-import { retainedAfter } from '../../src/core/clone.ts';
+import { retainedAfter } from '../../src/ha/core/clone.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually } from './fakes/a-member.ts';
 import { threeMembers } from './fakes/three-members.ts';

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import type { PromiseAnswer } from '@radondb/api';
 import type { Clock } from '@radondb/runtime';
-import { Cluster } from '../../src/cluster/cluster.ts';
-import { Coordinator, type CoordinatorDeps } from '../../src/cluster/coordinator.ts';
-import { HealthTable } from '../../src/cluster/health-table.ts';
-import type { ClusterEntry } from '../../src/core/cluster-log.ts';
-import { EventLoopMonitor, SAMPLE_MS } from '../../src/metrics/event-loop.ts';
-import type { Peers } from '../../src/ports.ts';
+import { Cluster } from '../../src/ha/cluster/cluster.ts';
+import { Coordinator, type CoordinatorDeps } from '../../src/ha/cluster/coordinator.ts';
+import { HealthTable } from '../../src/ha/cluster/health-table.ts';
+import type { ClusterEntry } from '../../src/ha/core/cluster-log.ts';
+import { EventLoopMonitor, SAMPLE_MS } from '../../src/ha/cluster/event-loop.ts';
+import type { Peers } from '../../src/ha/ports.ts';
 import { aHealth, elect, found, gtids, open, revoke, uuid } from '../core/builders.ts';
 import {
   aConfig,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
-import { TwoSlotFile } from '../../src/disk/two-slot-file.ts';
-import { Findings } from '../../src/member/findings.ts';
-import { DiskProbe } from '../../src/member/health/disk-probe.ts';
-import { ObservedState } from '../../src/member/health/state.ts';
-import { WriteErrors } from '../../src/member/health/write-errors.ts';
+import { TwoSlotFile } from '../../src/ha/disk/two-slot-file.ts';
+import { Findings } from '../../src/ha/member/findings.ts';
+import { DiskProbe } from '../../src/ha/member/health/disk-probe.ts';
+import { ObservedState } from '../../src/ha/member/health/state.ts';
+import { WriteErrors } from '../../src/ha/member/health/write-errors.ts';
 import { gtids, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually, SILENT } from './fakes/a-member.ts';
 

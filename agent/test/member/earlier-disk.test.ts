@@ -13,10 +13,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { type ClusterRecovery, parseGtidSet } from '@radondb/api';
-import { choosePrimary } from '../../src/core/choose.ts';
-import { applyEntry, currentPrimaryship, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
-import { MemberFile, MemberFileError, type MemberRecord } from '../../src/disk/member-file.ts';
-import { comeBack, historyOf, NothingToRecoverError } from '../../src/mysqld/pre-recovery-disk.ts';
+import { choosePrimary } from '../../src/ha/core/choose.ts';
+import { applyEntry, currentPrimaryship, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
+import { MemberFile, MemberFileError, type MemberRecord } from '../../src/ha/disk/member-file.ts';
+import {
+  comeBack,
+  historyOf,
+  NothingToRecoverError,
+} from '../../src/ha/mysqld/files/pre-recovery-disk.ts';
 import { SILENT } from './fakes/a-member.ts';
 
 const UUID = '3e11fa47-71ca-11e1-9e33-c80aa9429562';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { controlFlow } from '../../src/member/primary/flow-control.ts';
+import { controlFlow } from '../../src/ha/member/primary/flow-control.ts';
 import { aHealth, elect, gtids, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually, OPEN_UNDER_A } from './fakes/a-member.ts';
 

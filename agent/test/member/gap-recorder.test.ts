@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { GapRecorder } from '../../src/member/report/gap-recorder.ts';
+import { GapRecorder } from '../../src/ha/member/report/gap-recorder.ts';
 import { anOpenCluster } from '../core/builders.ts';
 
 /** A serving primary whose monotonic and Unix times are equal. */

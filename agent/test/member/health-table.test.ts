@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { HealthTable } from '../../src/cluster/health-table.ts';
+import { HealthTable } from '../../src/ha/cluster/health-table.ts';
 import { aHealth } from '../core/builders.ts';
 
 function aTable(): { table: HealthTable; pass(ms: number): void } {

@@ -1,8 +1,8 @@
 /** Lag is measured against the primary's reports, because mysqld knows only what it received. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { excessLagOf, isFreshEnough, lagOf, updateLag } from '../../src/member/replica/lag.ts';
-import { isReadable } from '../../src/member/report/describe.ts';
+import { excessLagOf, isFreshEnough, lagOf, updateLag } from '../../src/ha/member/replica/lag.ts';
+import { isReadable } from '../../src/ha/member/report/describe.ts';
 import { aHealth, elect, found, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, eventually } from './fakes/a-member.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { Lease } from '../../src/cluster/lease.ts';
-import type { RaftNode } from '../../src/ports.ts';
+import { Lease } from '../../src/ha/cluster/lease.ts';
+import type { RaftNode } from '../../src/ha/ports.ts';
 import { CLOCK, eventually } from './fakes/a-member.ts';
 
 const LEASE_MS = 200;

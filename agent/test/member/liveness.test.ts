@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import { LivenessProbe } from '../../src/member/health/liveness.ts';
+import { LivenessProbe } from '../../src/ha/member/health/liveness.ts';
 import { elect, revoke } from '../core/builders.ts';
 import { aMember, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import { describeMember } from '../../src/member/report/describe.ts';
+import { describeMember } from '../../src/ha/member/report/describe.ts';
 import { elect, found, open, revoke } from '../core/builders.ts';
 import { aMember, eventually, type Harness } from './fakes/a-member.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Raft } from '@radondb/raft';
 import { FileLog, TcpTransport } from '@radondb/raft/node';
-import { Membership } from '../../src/member/membership/membership.ts';
+import { Membership } from '../../src/ha/member/membership/membership.ts';
 import { aMember, eventually } from './fakes/a-member.ts';
 
 const CLUSTER_ID = 'a8c5b9a0-51a1-4b7e-9e0c-0f7f6f1f2d11';

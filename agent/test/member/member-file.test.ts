@@ -10,8 +10,8 @@ import {
   boundByLog,
   MemberFile,
   MemberFileError,
-} from '../../src/disk/member-file.ts';
-import { podUidIn } from '../../src/disk/volume.ts';
+} from '../../src/ha/disk/member-file.ts';
+import { podUidIn } from '../../src/ha/disk/volume.ts';
 
 const identity = { clusterId: 'c', member: 'B', bootId: 'boot-1' };
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import { formatGtidSet, type MemberReport } from '@radondb/api';
-import type { ClusterEntry, SettingsEntry } from '../../src/core/cluster-log.ts';
-import { Membership } from '../../src/member/membership/membership.ts';
+import type { ClusterEntry, SettingsEntry } from '../../src/ha/core/cluster-log.ts';
+import { Membership } from '../../src/ha/member/membership/membership.ts';
 import { elect, found, open, revoke } from '../core/builders.ts';
 import { aMember, eventually, type Harness } from './fakes/a-member.ts';
 

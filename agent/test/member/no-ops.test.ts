@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { firstGtids } from '@radondb/api/gtid';
-import { noOpsOf } from '../../src/core/cluster-log.ts';
-import { changeSite } from '../../src/core/site.ts';
-import { tolerate } from '../../src/member/repair/errant.ts';
-import { noOpsDue } from '../../src/member/replication/no-ops.ts';
-import { memberView } from '../../src/member/step-input.ts';
-import { isNoOp } from '../../src/mysqld/no-op-finder.ts';
+import { noOpsOf } from '../../src/ha/core/cluster-log.ts';
+import { changeSite } from '../../src/ha/core/site.ts';
+import { tolerate } from '../../src/ha/member/repair/errant.ts';
+import { noOpsDue } from '../../src/ha/member/replication/no-ops.ts';
+import { memberView } from '../../src/ha/member/step-input.ts';
+import { isNoOp } from '../../src/ha/mysqld/files/no-op-finder.ts';
 import { elect, gtids, open, revoke, uuid } from '../core/builders.ts';
 import { aMember, OPEN_UNDER_A } from './fakes/a-member.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import { markUnsound } from '../../src/disk/unsound.ts';
-import { Observer } from '../../src/member/health/observer.ts';
+import { markUnsound } from '../../src/ha/disk/unsound.ts';
+import { Observer } from '../../src/ha/member/health/observer.ts';
 import { elect, gtids, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clusterStopOf } from '../../src/cluster/cluster-stop.ts';
-import { HealthTable } from '../../src/cluster/health-table.ts';
-import { coordinate } from '../../src/core/coordinate.ts';
+import { clusterStopOf } from '../../src/ha/cluster/cluster-stop.ts';
+import { HealthTable } from '../../src/ha/cluster/health-table.ts';
+import { coordinate } from '../../src/ha/core/coordinate.ts';
 import { aHealth, aLeaderView, aSight } from '../core/builders.ts';
 
 /** A serves, then reports `trouble` every 400 ms. Returns how long ago the leader dates it. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { suite, test } from 'node:test';
-import { isReadable } from '../../src/member/report/describe.ts';
-import { recordEmptiedTables } from '../../src/mysqld/emptied-tables.ts';
-import { mysqldLayout } from '../../src/mysqld/layout.ts';
+import { isReadable } from '../../src/ha/member/report/describe.ts';
+import { recordEmptiedTables } from '../../src/ha/mysqld/clone/emptied-tables.ts';
+import { mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 import { elect, gtids, open, revoke, uuid } from '../core/builders.ts';
 import {
   aMember,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { SpaceGuard } from '../../src/member/health/space-guard.ts';
-import { readOnlyField } from '../../src/member/primary/read-only.ts';
+import { SpaceGuard } from '../../src/ha/member/health/space-guard.ts';
+import { readOnlyField } from '../../src/ha/member/primary/read-only.ts';
 import { elect, gtids, revoke } from '../core/builders.ts';
 import { aMember, eventually, OPEN_UNDER_A } from './fakes/a-member.ts';
 

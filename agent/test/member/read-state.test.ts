@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { confirmEpoch } from '../../src/member/replica/read-state.ts';
-import { describeHealth } from '../../src/member/report/describe.ts';
+import { confirmEpoch } from '../../src/ha/member/replica/read-state.ts';
+import { describeHealth } from '../../src/ha/member/report/describe.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually } from './fakes/a-member.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import type { ClusterEntry } from '../../src/core/cluster-log.ts';
-import { Observer } from '../../src/member/health/observer.ts';
-import { lagOf, updateLag } from '../../src/member/replica/lag.ts';
-import { isReadable } from '../../src/member/report/describe.ts';
+import type { ClusterEntry } from '../../src/ha/core/cluster-log.ts';
+import { Observer } from '../../src/ha/member/health/observer.ts';
+import { lagOf, updateLag } from '../../src/ha/member/replica/lag.ts';
+import { isReadable } from '../../src/ha/member/report/describe.ts';
 import { elect, found, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, eventually, type Harness } from './fakes/a-member.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import { replaceUnsound } from '../../src/member/repair/rebuild.ts';
+import { replaceUnsound } from '../../src/ha/member/repair/rebuild.ts';
 import { elect, found, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, eventually, OPEN_UNDER_A } from './fakes/a-member.ts';
 

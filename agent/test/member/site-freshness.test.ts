@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SiteState } from '../../src/member/site/state.ts';
+import { SiteState } from '../../src/ha/member/site/state.ts';
 import { gtids } from '../core/builders.ts';
 
 function aMember(role = 'standby') {

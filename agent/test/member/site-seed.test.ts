@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
-import { Copy } from '../../src/member/repair/copy.ts';
-import { whyDistrustDonor } from '../../src/member/repair/copy-checks.ts';
-import { RepairRequests } from '../../src/member/repair/requests.ts';
-import { requireSettled, seedSources } from '../../src/member/repair/site-seed.ts';
+import { Copy } from '../../src/ha/member/repair/copy.ts';
+import { whyDistrustDonor } from '../../src/ha/member/repair/copy-checks.ts';
+import { RepairRequests } from '../../src/ha/member/repair/requests.ts';
+import { requireSettled, seedSources } from '../../src/ha/member/repair/site-seed.ts';
 
 const [U, V] = ['a', 'b'].map((it) => `${it.repeat(8)}-0000-4000-8000-000000000000`);
 const WRITER = { clusterId: 'east-id', term: 1, epoch: 1, uuid: U, base: '' };

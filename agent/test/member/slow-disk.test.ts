@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pause } from '@radondb/runtime';
-import { leaveSlowDisk } from '../../src/member/primary/slow-disk.ts';
+import { leaveSlowDisk } from '../../src/ha/member/primary/slow-disk.ts';
 import { gtids } from '../core/builders.ts';
 import { threeMembers } from './fakes/three-members.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { unionGtids } from '@radondb/api';
 import { pause } from '@radondb/runtime';
-import { viewOf } from '../../src/member/report/task-view.ts';
+import { viewOf } from '../../src/ha/member/report/task-view.ts';
 import { gtids, revoke } from '../core/builders.ts';
 import { threeMembers } from './fakes/three-members.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import type { DiskSpace } from '@radondb/runtime/files';
-import { Lease } from '../../src/cluster/lease.ts';
-import { SpaceGuard } from '../../src/member/health/space-guard.ts';
+import { Lease } from '../../src/ha/cluster/lease.ts';
+import { SpaceGuard } from '../../src/ha/member/health/space-guard.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';
 

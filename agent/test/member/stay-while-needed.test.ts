@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import { stayWhileNeeded } from '../../src/member/shutdown/stay-while-needed.ts';
+import { stayWhileNeeded } from '../../src/ha/member/shutdown/stay-while-needed.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';
 import { aMember } from './fakes/a-member.ts';
 

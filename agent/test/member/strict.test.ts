@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { Observer } from '../../src/member/health/observer.ts';
+import { Observer } from '../../src/ha/member/health/observer.ts';
 import { found, gtids } from '../core/builders.ts';
 import { aMember, eventually, type Harness } from './fakes/a-member.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { DISCONNECTION_CAUSES } from '@radondb/api/proxy';
-import { REPAIR_REASONS, RepairRequests } from '../../src/member/repair/requests.ts';
-import { KILL_REASONS } from '../../src/member/supervisor/kill-reasons.ts';
+import { REPAIR_REASONS, RepairRequests } from '../../src/ha/member/repair/requests.ts';
+import { KILL_REASONS } from '../../src/ha/member/supervisor/kill-reasons.ts';
 import { elect, found, gtids, revoke } from '../core/builders.ts';
 import { aMember, SILENT } from './fakes/a-member.ts';
 

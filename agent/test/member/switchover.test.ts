@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { SwitchoverAnswer } from '@radondb/api';
-import { planSwitchover } from '../../src/member/switchover/switchover.ts';
+import { planSwitchover } from '../../src/ha/member/switchover/switchover.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unprotectedMembers } from '../../src/member/site/unprotected.ts';
+import { unprotectedMembers } from '../../src/ha/member/site/unprotected.ts';
 
 test('the other site counts as unprotected until it says otherwise', () => {
   const of = (sites?: object, status?: object) =>

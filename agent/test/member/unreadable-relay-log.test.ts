@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MysqlStatementError } from '@radondb/mysql/client';
-import { isAmnesiac } from '../../src/disk/member-file.ts';
+import { isAmnesiac } from '../../src/ha/disk/member-file.ts';
 import { threeMembers } from './fakes/three-members.ts';
 
 test('a replica that cannot open its relay log admits the loss, resets it and replicates again', async (t) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cancelRepair } from '../../src/member/repair/stopped-applier.ts';
-import { describeMember } from '../../src/member/report/describe.ts';
+import { cancelRepair } from '../../src/ha/member/repair/stopped-applier.ts';
+import { describeMember } from '../../src/ha/member/report/describe.ts';
 import { aMember, eventually } from './fakes/a-member.ts';
 
 const findingOf = ({ context, member }) =>

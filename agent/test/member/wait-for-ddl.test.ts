@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { virtualTime } from '../../../test/support/virtual-time.ts';
-import { ObservedState } from '../../src/member/health/state.ts';
-import { longDdl, recentDdl } from '../../src/member/running-ddl.ts';
-import { waitForDdl } from '../../src/member/shutdown/wait-for-ddl.ts';
-import { longStatements } from '../../src/member/switchover/switchover.ts';
+import { ObservedState } from '../../src/ha/member/health/state.ts';
+import { longDdl, recentDdl } from '../../src/ha/member/running-ddl.ts';
+import { waitForDdl } from '../../src/ha/member/shutdown/wait-for-ddl.ts';
+import { longStatements } from '../../src/ha/member/switchover/switchover.ts';
 import { CLOCK, SILENT } from './fakes/a-member.ts';
 
 const MINUTE = 60_000;

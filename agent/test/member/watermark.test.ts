@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gtids } from '../../../lib/backup/test/archiver/an-archive.ts';
-import { PrimaryState } from '../../src/member/primary/state.ts';
-import { readWatermark, recordLastWatermark } from '../../src/member/primary/watermark.ts';
+import { PrimaryState } from '../../src/ha/member/primary/state.ts';
+import { readWatermark, recordLastWatermark } from '../../src/ha/member/primary/watermark.ts';
 
 /** An open primary. `meanwhile` happens while `gtid_executed` is read. */
 function read(meanwhile, waitsFor = 1, reader = readWatermark) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EventLoopMonitor, SAMPLE_MS } from '../../src/metrics/event-loop.ts';
+import { EventLoopMonitor, SAMPLE_MS } from '../../src/ha/cluster/event-loop.ts';
 
 function aMonitor(monotonicMs: () => number, times?) {
   const lines: Record<string, number>[] = [];

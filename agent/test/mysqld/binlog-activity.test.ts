@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isLogging } from '../../src/mysqld/binlog-activity.ts';
+import { isLogging } from '../../src/ha/mysqld/sql/binlog-activity.ts';
 
 const UUID = '7a9e6f8b-08bb-11f2-9cd9-02fc00000001';
 

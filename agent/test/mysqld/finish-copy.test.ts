@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unlessStalled } from '../../src/mysqld/finish-copy.ts';
+import { unlessStalled } from '../../src/ha/mysqld/clone/finish-copy.ts';
 
 const MINUTE = 60_000;
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { pause, timeoutSignal } from '@radondb/runtime';
 import { virtualTime } from '../../../test/support/virtual-time.ts';
-import { PatientSessions } from '../../src/mysqld/patient-sessions.ts';
+import { PatientSessions } from '../../src/ha/mysqld/sql/patient-sessions.ts';
 
 const HOUR = 3_600_000;
 

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { suite, test } from 'node:test';
-import { isEnding, isExitingProcess, isStoppedProcess } from '../../src/mysqld/process-state.ts';
+import {
+  isEnding,
+  isExitingProcess,
+  isStoppedProcess,
+} from '../../src/ha/mysqld/process/process-state.ts';
 import { eventually } from '../member/fakes/a-member.ts';
 
 suite('the state of a process', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { lostIn } from '../../src/mysqld/recovery-check.ts';
+import { lostIn } from '../../src/ha/mysqld/process/recovery-check.ts';
 
 const prepared = (xid: string) => ({ xid, to: 'prepared' }) as const;
 const ended = (xid: string) => ({ xid, to: 'ended' }) as const;

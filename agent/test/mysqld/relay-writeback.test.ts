@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { eventually } from '../../../test/support/wait.ts';
-import { RelayWriteback } from '../../src/mysqld/relay-writeback.ts';
+import { RelayWriteback } from '../../src/ha/mysqld/files/relay-writeback.ts';
 
 const MEBIBYTE = Buffer.alloc(1_048_576);
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withoutData } from '../../src/mysqld/observe.ts';
+import { withoutData } from '../../src/ha/mysqld/sql/observe.ts';
 
 test('statements and row values are redacted from replication errors', () => {
   const user = `1396: Worker 1 failed executing transaction 'a:1'; Error 'Operation CREATE USER failed for 'x'@'%'' on query. Default database: ''. Query: 'CREATE USER 'x'@'%' IDENTIFIED WITH 'caching_sha2_password' AS '$A$005$hash''`;

@@ -7,14 +7,14 @@ import { type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
 import { scanBinlog } from '@radondb/mysql/binlog';
 import { rolledBackIn } from '@radondb/mysql/server';
 import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
-import { type MysqldLayout, mysqldLayout } from '../../src/mysqld/layout.ts';
+import { type MysqldLayout, mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 import {
   failRewind,
   type RewindStage,
   readUnverifiedRewind,
   rewindBinlog,
-} from '../../src/mysqld/rewind.ts';
-import { StartMarker } from '../../src/mysqld/start-marker.ts';
+} from '../../src/ha/mysqld/files/rewind.ts';
+import { StartMarker } from '../../src/ha/mysqld/files/start-marker.ts';
 
 const STAGES: readonly RewindStage[] = ['evidence', 'intent', 'uuid', 'truncated', 'cut'];
 const HAPPENED = parseGtidSet(`${UUID}:1-2`);

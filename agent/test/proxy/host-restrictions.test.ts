@@ -20,7 +20,7 @@ import {
   until,
 } from '../../../lib/proxy/test/fakes.ts';
 import mysql from '../../../test/support/mysql2.ts';
-import { startRelay } from '../../src/proxy/relay.ts';
+import { startRelay } from '../../src/ha/proxy/relay.ts';
 
 const SEED = { seed: 36, numRuns: 500 };
 

@@ -10,9 +10,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { timeoutSignal } from '@radondb/runtime';
 import { eventually } from '../../../test/support/wait.ts';
-import { DurableGtids } from '../../src/relay-gate/durable-gtids.ts';
-import { RelayGate } from '../../src/relay-gate/gate.ts';
-import { readCheckpoint } from '../../src/relay-gate/recover.ts';
+import { DurableGtids } from '../../src/ha/relay-gate/durable-gtids.ts';
+import { RelayGate } from '../../src/ha/relay-gate/gate.ts';
+import { readCheckpoint } from '../../src/ha/relay-gate/recover.ts';
 import { aDataFolder } from './a-folder.ts';
 
 const HOUR_MS = 3_600_000;

@@ -4,8 +4,8 @@ import { it } from 'node:test';
 import { scanRelayLogs } from '@radondb/mysql/binlog';
 import * as fc from 'fast-check';
 import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
-import { CHECKPOINT_FILE, checkpointText, identityOf } from '../../src/relay-gate/protocol.ts';
-import { markComplete, repairRelayLog } from '../../src/relay-gate/recover.ts';
+import { CHECKPOINT_FILE, checkpointText, identityOf } from '../../src/ha/relay-gate/protocol.ts';
+import { markComplete, repairRelayLog } from '../../src/ha/relay-gate/recover.ts';
 import { aDataFolder } from './a-folder.ts';
 
 const log = new LogBuilder().format().previous([]);

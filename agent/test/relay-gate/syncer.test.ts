@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { it } from 'node:test';
-import { RelayLogSyncer } from '../../src/relay-gate/syncer.ts';
+import { RelayLogSyncer } from '../../src/ha/relay-gate/syncer.ts';
 import { aDataFolder } from './a-folder.ts';
 
 async function aSyncer(t) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { choosePrimary } from '../../../agent/src/core/choose.ts';
+import { choosePrimary } from '../../../agent/src/ha/core/choose.ts';
 import { anOpenCluster, aPromise, gtids, revoke } from '../../../agent/test/core/builders.ts';
 import { computeStatus } from '../src/status.ts';
 import { aCluster, aMemberReport, aMysqlReport } from './builders.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { GLOBAL_PRIVILEGES } from '@radondb/api/v1';
 import { observeAccounts, readBinlogAccounts, readMarkedAccounts } from '@radondb/mysql/accounts';
-import { withdrawBinlogAccess } from '../../../agent/src/restore/accounts.ts';
+import { withdrawBinlogAccess } from '../../../agent/src/features/backup/restore/accounts.ts';
 import { allowedGrants } from '../../../lib/migration/src/accounts/allowed-grants.ts';
 import { objectKey } from '../../../lib/migration/src/accounts/source-accounts.ts';
 import { checkPrivileges } from '../../../lib/migration/src/check/server-rules.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readMarkedAccounts } from '@radondb/mysql/accounts';
-import { moveOwners } from '../../../agent/src/restore/adopt.ts';
+import { moveOwners } from '../../../agent/src/features/backup/restore/adopt.ts';
 import { accountsOnServers, anAccount, skip } from '../../support/accounts-on-servers.ts';
 import { NEVER } from '../../support/mysqld-sandbox.ts';
 

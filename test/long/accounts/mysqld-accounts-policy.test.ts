@@ -11,7 +11,7 @@ import {
   renderStatement,
 } from '@radondb/mysql/accounts';
 import { Sessions } from '@radondb/mysql/client';
-import { expiredAccounts } from '../../../agent/src/tasks/expired-accounts.ts';
+import { expiredAccounts } from '../../../agent/src/features/accounts/expired-accounts.ts';
 import {
   accountsOnServers,
   aGrant,

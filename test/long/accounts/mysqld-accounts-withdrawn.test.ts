@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EnsureSchemaRequest } from '@radondb/api';
 import { isWithdrawn, listAccounts, listSessions, readAccess } from '@radondb/mysql/accounts';
-import { lockDeleted } from '../../../agent/src/restore/accounts.ts';
+import { lockDeleted } from '../../../agent/src/features/backup/restore/accounts.ts';
 import {
   accountsOnServers,
   aGrant,

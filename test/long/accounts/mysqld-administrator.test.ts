@@ -10,12 +10,18 @@ import {
 } from '@radondb/api/v1';
 import { applyStaleGrant, definerAccount, readMarkedAccounts } from '@radondb/mysql/accounts';
 import type { RowDataPacket } from 'mysql2/promise';
-import { ensureApplicationAccount } from '../../../agent/src/mysqld/application-account.ts';
-import { applierAccount } from '../../../agent/src/mysqld/applier-account.ts';
-import { ensureBackupAccount } from '../../../agent/src/mysqld/backup-account.ts';
-import { inspectAccounts } from '../../../agent/src/mysqld/shadow-accounts.ts';
-import { dropLinkAccount, ensureLinkAccount } from '../../../agent/src/mysqld/site-accounts.ts';
-import { SITE_VERIFY_USER, verifyAccount } from '../../../agent/src/mysqld/verify-account.ts';
+import { ensureApplicationAccount } from '../../../agent/src/ha/mysqld/accounts/application-account.ts';
+import { applierAccount } from '../../../agent/src/features/undo/applier-account.ts';
+import { ensureBackupAccount } from '../../../agent/src/ha/mysqld/accounts/backup-account.ts';
+import { inspectAccounts } from '../../../agent/src/ha/mysqld/accounts/shadow-accounts.ts';
+import {
+  dropLinkAccount,
+  ensureLinkAccount,
+} from '../../../agent/src/ha/mysqld/accounts/site-accounts.ts';
+import {
+  SITE_VERIFY_USER,
+  verifyAccount,
+} from '../../../agent/src/ha/mysqld/accounts/verify-account.ts';
 import {
   accountsOnServers,
   aGrant,

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { quote } from '@radondb/mysql/client';
-import { LoginCheck } from '../../../agent/src/logins/login-check.ts';
+import { LoginCheck } from '../../../agent/src/ha/logins/login-check.ts';
 import {
   eventually,
   findRealMysqld,

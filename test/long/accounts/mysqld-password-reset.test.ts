@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
-import { ensureBackupAccount } from '../../../agent/src/mysqld/backup-account.ts';
-import { mysqldLayout } from '../../../agent/src/mysqld/layout.ts';
+import { ensureBackupAccount } from '../../../agent/src/ha/mysqld/accounts/backup-account.ts';
+import { mysqldLayout } from '../../../agent/src/ha/mysqld/layout.ts';
 import mysql from '../../support/mysql2.ts';
 import {
   DEADLINE_MS,

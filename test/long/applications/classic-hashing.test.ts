@@ -8,7 +8,7 @@ import { readPlan, withRestoredData } from '@radondb/backup/restore';
 import { checkSource } from '@radondb/migration/check';
 import { Sessions } from '@radondb/mysql/client';
 import { compareServers } from '@radondb/mysql/rows';
-import { precheck } from '../../../agent/src/upgrade/precheck.ts';
+import { precheck } from '../../../agent/src/features/upgrade-check/precheck.ts';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { openBackedUpServer } from '../../support/backed-up-server.ts';
 import { LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { Sessions, type SessionTarget } from '@radondb/mysql/client';
 import type { Connection } from 'mysql2/promise';
-import { readProgress } from '../../../agent/src/init-sql/progress.ts';
-import { runScript } from '../../../agent/src/init-sql/run-script.ts';
+import { readProgress } from '../../../agent/src/features/init-sql/progress.ts';
+import { runScript } from '../../../agent/src/features/init-sql/run-script.ts';
 import {
   findRealMysqld,
   type MysqldSandbox,

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EventKeeper } from '../../../agent/src/events/event-keeper.ts';
-import { readKnownStates } from '../../../agent/src/events/event-store.ts';
-import { loggedStatements } from '../../../agent/src/events/logged-statements.ts';
+import { EventKeeper } from '../../../agent/src/features/events/event-keeper.ts';
+import { readKnownStates } from '../../../agent/src/features/events/event-store.ts';
+import { loggedStatements } from '../../../agent/src/features/events/logged-statements.ts';
 import {
   DEADLINE_MS,
   eventually,

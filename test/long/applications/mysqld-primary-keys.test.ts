@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
-import { primaryKeys, tablesWithoutKey } from '../../../agent/src/tasks/primary-keys.ts';
+import { primaryKeys, tablesWithoutKey } from '../../../agent/src/features/verify/primary-keys.ts';
 import { accountsOnServers, skip } from '../../support/accounts-on-servers.ts';
 import { DEADLINE_MS, eventually, NEVER } from '../../support/mysqld-sandbox.ts';
 

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findOnPath } from '@radondb/binaries';
 import { withPrivateServer } from '@radondb/mysql/server';
-import { ensureBackupAccount } from '../../../agent/src/mysqld/backup-account.ts';
+import { ensureBackupAccount } from '../../../agent/src/ha/mysqld/accounts/backup-account.ts';
 import { listBackups } from '../../../lib/backup/src/backups/catalog.ts';
 import { unpackBackup } from '../../../lib/backup/src/backups/unpack-backup.ts';
 import { KeptCopy } from '../../../lib/backup/src/job/kept-copy.ts';

@@ -7,7 +7,7 @@ import { containsGtids, EMPTY_GTIDS, equalGtids } from '@radondb/api/gtid';
 import { followArchive, listSegments, NO_STATE, readArchive } from '@radondb/backup/archiver';
 import { openStore } from '@radondb/backup/store';
 import { BinlogTail } from '@radondb/mysql/binlog';
-import { readWatermark } from '../../../agent/src/member/primary/watermark.ts';
+import { readWatermark } from '../../../agent/src/ha/member/primary/watermark.ts';
 import { Archiver } from '../../../lib/backup/src/archiver/archiver.ts';
 import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
 import { openSegments } from '../../../lib/backup/src/archiver/open-segments.ts';

@@ -1,7 +1,7 @@
 /** Which tables are reported as changed by cascades that the binlog lacks. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { cascadeFindings } from '../../../agent/src/tasks/unlogged-cascades.ts';
+import { cascadeFindings } from '../../../agent/src/features/change-data-capture/unlogged-cascades.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { DEADLINE_MS, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
 import { adminOf } from '../../support/statement.ts';

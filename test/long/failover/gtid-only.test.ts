@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countGtids, subtractGtids } from '@radondb/api';
-import { isPermanent } from '../../../agent/src/core/repair.ts';
+import { isPermanent } from '../../../agent/src/ha/core/repair.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { eventually, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
 import { adminOf, answerOf } from '../../support/statement.ts';

@@ -6,8 +6,8 @@ import { after, before, describe, it } from 'node:test';
 import { containsGtids, unionGtids } from '@radondb/api';
 import { readLogIndex } from '@radondb/mysql/binlog';
 import type { Connection } from 'mysql2/promise';
-import { CHECKPOINT_FILE } from '../../../agent/src/relay-gate/protocol.ts';
-import { readCheckpoint } from '../../../agent/src/relay-gate/recover.ts';
+import { CHECKPOINT_FILE } from '../../../agent/src/ha/relay-gate/protocol.ts';
+import { readCheckpoint } from '../../../agent/src/ha/relay-gate/recover.ts';
 import {
   DEADLINE_MS,
   eventually,

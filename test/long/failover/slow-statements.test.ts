@@ -3,8 +3,8 @@ import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { timeoutSignal } from '@radondb/runtime';
 import type { Connection } from 'mysql2/promise';
-import { PatientSessions } from '../../../agent/src/mysqld/patient-sessions.ts';
-import { Replication } from '../../../agent/src/mysqld/replication.ts';
+import { PatientSessions } from '../../../agent/src/ha/mysqld/sql/patient-sessions.ts';
+import { Replication } from '../../../agent/src/ha/mysqld/sql/replication.ts';
 import {
   type InterposedSandbox,
   noInterposedSandbox,

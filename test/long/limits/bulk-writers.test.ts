@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { LATEST_DEFAULTS_VERSION, withDefaultConfig } from '@radondb/api';
 import { Sessions } from '@radondb/mysql/client';
 import { findMemoryCgroup } from '../../../agent/src/config/memory-cgroup.ts';
-import { memoryGuard } from '../../../agent/src/tasks/memory-guard.ts';
+import { memoryGuard } from '../../../agent/src/features/memory/memory-guard.ts';
 import { spareMib } from '../../../lib/api/src/my-cnf/memory.ts';
 import { isV2 } from '../../nodes/control-groups.ts';
 import { outcomeOf, WIDE_TABLE } from '../../support/large-queries.ts';

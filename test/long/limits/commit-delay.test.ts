@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CommitDelay } from '../../../agent/src/mysqld/commit-delay.ts';
+import { CommitDelay } from '../../../agent/src/ha/mysqld/sql/commit-delay.ts';
 import {
   DEADLINE_MS,
   eventually,

@@ -6,10 +6,13 @@ import { mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { after, before, suite, test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { findMemoryCgroup } from '../../../agent/src/config/memory-cgroup.ts';
-import { endSession } from '../../../agent/src/mysqld/disk-writers.ts';
-import { isMemoryCounted, sampleMemory } from '../../../agent/src/mysqld/session-memory.ts';
-import { memoryGuard } from '../../../agent/src/tasks/memory-guard.ts';
-import { oomKills } from '../../../agent/src/tasks/oom-kills.ts';
+import { endSession } from '../../../agent/src/ha/mysqld/sql/disk-writers.ts';
+import {
+  isMemoryCounted,
+  sampleMemory,
+} from '../../../agent/src/features/memory/session-memory.ts';
+import { memoryGuard } from '../../../agent/src/features/memory/memory-guard.ts';
+import { oomKills } from '../../../agent/src/features/memory/oom-kills.ts';
 import { isV2 } from '../../nodes/control-groups.ts';
 import {
   groupConcat,

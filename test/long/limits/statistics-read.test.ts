@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
-import { sampleMemory } from '../../../agent/src/mysqld/session-memory.ts';
+import { sampleMemory } from '../../../agent/src/features/memory/session-memory.ts';
 import { eventually, findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();

@@ -5,10 +5,10 @@ import { APPLIER, applierAccounts, readAccounts } from '@radondb/migration/accou
 import { checkSource } from '@radondb/migration/check';
 import { compareServers } from '@radondb/mysql/rows';
 import { quoteName } from '@radondb/mysql/sql';
-import { filterFailed } from '../../../agent/src/member/migration/schema-guard.ts';
-import { createChannel } from '../../../agent/src/migration/channel.ts';
-import { CrossingStatements } from '../../../agent/src/migration/crossing-statements.ts';
-import { readDefinitionsStamp } from '../../../agent/src/migration/definitions-stamp.ts';
+import { filterFailed } from '../../../agent/src/features/migration/schema-guard.ts';
+import { createChannel } from '../../../agent/src/features/migration/source/channel.ts';
+import { CrossingStatements } from '../../../agent/src/features/migration/source/crossing-statements.ts';
+import { readDefinitionsStamp } from '../../../agent/src/features/migration/source/definitions-stamp.ts';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { formatGtidSet, parseGtidSet, subtractGtids, unionGtids } from '@radondb/api';
-import { SourceBinlog } from '../../../agent/src/migration/source-binlog.ts';
-import { SourceReader } from '../../../agent/src/migration/source-reader.ts';
-import { SourceWrites } from '../../../agent/src/migration/source-writes.ts';
+import { SourceBinlog } from '../../../agent/src/features/migration/source/source-binlog.ts';
+import { SourceReader } from '../../../agent/src/features/migration/source/source-reader.ts';
+import { SourceWrites } from '../../../agent/src/features/migration/source/source-writes.ts';
 import { MIGRATOR, SourceServer } from '../../support/migration-source.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 

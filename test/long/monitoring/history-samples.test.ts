@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
-import { Sampler } from '../../../agent/src/history/sampler.ts';
+import { Sampler } from '../../../agent/src/features/history/sampler.ts';
 import { activityOf } from '../../../cli/src/top/activity.ts';
 import { takeSample } from '../../../cli/src/top/sample.ts';
 import { startBareServer } from '../../support/bare-server.ts';

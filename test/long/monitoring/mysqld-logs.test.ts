@@ -5,9 +5,9 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { logSettingsOf } from '@radondb/api/logs';
 import { Sessions } from '@radondb/mysql/client';
-import { tableFiles } from '../../../agent/src/logs/log-files.ts';
-import { readQueryLogs } from '../../../agent/src/logs/query-logs.ts';
-import { capQueryLogs, rotateQueryLogs } from '../../../agent/src/tasks/rotate-logs.ts';
+import { tableFiles } from '../../../agent/src/features/logs/log-files.ts';
+import { readQueryLogs } from '../../../agent/src/features/logs/query-logs.ts';
+import { capQueryLogs, rotateQueryLogs } from '../../../agent/src/features/logs/rotate-logs.ts';
 import { activityOf } from '../../../cli/src/top/activity.ts';
 import { takeSample } from '../../../cli/src/top/sample.ts';
 import {

@@ -13,8 +13,8 @@ import {
 } from '@radondb/api';
 import { spawnMysqld } from '@radondb/mysql/server';
 import type { Connection } from 'mysql2/promise';
-import { mysqldLayout } from '../../../agent/src/mysqld/layout.ts';
-import { startArgs } from '../../../agent/src/mysqld/server-args.ts';
+import { mysqldLayout } from '../../../agent/src/ha/mysqld/layout.ts';
+import { startArgs } from '../../../agent/src/ha/mysqld/process/server-args.ts';
 import {
   DEADLINE_MS,
   eventually,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
-import { mysqldLayout } from '../../../agent/src/mysqld/layout.ts';
+import { mysqldLayout } from '../../../agent/src/ha/mysqld/layout.ts';
 import {
   DEADLINE_MS,
   eventually,

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Sessions } from '@radondb/mysql/client';
-import { keyOf } from '../../../agent/src/core/warming.ts';
-import { IndexCursor, readSources } from '../../../agent/src/warming/index-cursor.ts';
-import { readHotTables, readLocalPages } from '../../../agent/src/warming/survey.ts';
-import { Warmer } from '../../../agent/src/warming/warmer.ts';
+import { keyOf } from '../../../agent/src/features/warming/core/warming.ts';
+import { IndexCursor, readSources } from '../../../agent/src/features/warming/index-cursor.ts';
+import { readHotTables, readLocalPages } from '../../../agent/src/features/warming/survey.ts';
+import { Warmer } from '../../../agent/src/features/warming/warmer.ts';
 import { startBareServer } from '../../support/bare-server.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readDonorGtids } from '../../../agent/src/mysqld/donor-gtids.ts';
+import { readDonorGtids } from '../../../agent/src/ha/mysqld/clone/donor-gtids.ts';
 import {
   eventually,
   findRealMysqld,

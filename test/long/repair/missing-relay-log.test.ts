@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { RELAY_LOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
 import type { Connection } from 'mysql2/promise';
-import { mysqldLayout } from '../../../agent/src/mysqld/layout.ts';
+import { mysqldLayout } from '../../../agent/src/ha/mysqld/layout.ts';
 import {
   DEADLINE_MS,
   findRealMysqld,

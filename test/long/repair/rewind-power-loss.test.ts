@@ -6,7 +6,7 @@ import { countGtids, isEmptyGtids } from '@radondb/api';
 import { BINLOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
 import { logSize } from '@radondb/mysql/server';
 import { codeOf } from '@radondb/runtime';
-import { forgetRewind } from '../../../agent/src/mysqld/rewind.ts';
+import { forgetRewind } from '../../../agent/src/ha/mysqld/files/rewind.ts';
 import { type Random, seededRandom } from '../../checker/random.ts';
 import { type Load, VolatilePrimary } from '../../rewind/volatile-primary.ts';
 import { KINDS } from '../../rewind/writer.ts';

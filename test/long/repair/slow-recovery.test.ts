@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { type MysqldProcess, runServer } from '@radondb/mysql/server';
-import { mysqldLayout } from '../../../agent/src/mysqld/layout.ts';
-import { startArgs } from '../../../agent/src/mysqld/server-args.ts';
+import { mysqldLayout } from '../../../agent/src/ha/mysqld/layout.ts';
+import { startArgs } from '../../../agent/src/ha/mysqld/process/server-args.ts';
 import {
   type InterposedSandbox,
   noInterposedSandbox,

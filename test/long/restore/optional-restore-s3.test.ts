@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withSource } from '@radondb/backup/restore';
-import { startsEmpty } from '../../../agent/src/restore/empty-start.ts';
+import { startsEmpty } from '../../../agent/src/features/backup/restore/empty-start.ts';
 import { startMinio, withoutMinio } from '../../support/minio.ts';
 
 test('only a bucket that can be listed counts as empty', { skip: withoutMinio }, async (t) => {

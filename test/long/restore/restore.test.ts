@@ -12,7 +12,7 @@ import {
   withRestoredData,
 } from '@radondb/backup/restore';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { stageData } from '../../../agent/src/restore/stage.ts';
+import { stageData } from '../../../agent/src/features/backup/restore/stage.ts';
 import { verifyBackup } from '../../../lib/backup/src/job/verify.ts';
 import { findStatements } from '../../../lib/backup/src/restore/find.ts';
 import { openBackedUpServer } from '../../support/backed-up-server.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { TABLES_OF_DISABLED_ENGINES } from '@radondb/mysql/sql';
-import { disabledEngines } from '../../../agent/src/tasks/disabled-engines.ts';
+import { disabledEngines } from '../../../agent/src/features/table-checks/disabled-engines.ts';
 import { startBareServer } from '../../support/bare-server.ts';
 import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
 

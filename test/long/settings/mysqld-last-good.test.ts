@@ -4,10 +4,10 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { USER_SECTION } from '@radondb/api';
-import { createMysqldServer } from '../../../agent/src/mysqld/index.ts';
-import { validateConfig } from '../../../agent/src/mysqld/validate-config.ts';
-import { CheckedConfig } from '../../../agent/src/settings/checked-config.ts';
-import { readLastGood, saveLastGood } from '../../../agent/src/settings/last-good.ts';
+import { createMysqldServer } from '../../../agent/src/ha/mysqld/index.ts';
+import { validateConfig } from '../../../agent/src/ha/mysqld/process/validate-config.ts';
+import { CheckedConfig } from '../../../agent/src/ha/settings/checked-config.ts';
+import { readLastGood, saveLastGood } from '../../../agent/src/ha/settings/last-good.ts';
 import {
   DEADLINE_MS,
   findRealMysqld,

@@ -14,7 +14,7 @@ import {
   splitConfigAsOldAgent,
   whyForbidden,
 } from '@radondb/api/my-cnf';
-import { settingChanges } from '../../../agent/src/settings/setting-changes.ts';
+import { settingChanges } from '../../../agent/src/ha/settings/setting-changes.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import {
   eventually,

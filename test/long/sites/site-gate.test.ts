@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet, subtractGtids } from '@radondb/api';
 import { openStore } from '@radondb/backup/store';
 import type { Connection } from 'mysql2/promise';
-import { LinkClient } from '../../../agent/src/links/client.ts';
+import { LinkClient } from '../../../agent/src/ha/sites/client.ts';
 import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
 import { linkedSites, serveTunnels, WRITER } from '../../support/linked-sites.ts';
 import {

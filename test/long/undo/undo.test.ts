@@ -1,7 +1,7 @@
 /** What an undo refuses, and its bad days, on real servers. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { UndoKeeper } from '../../../agent/src/undo/keeper.ts';
+import { UndoKeeper } from '../../../agent/src/features/undo/keeper.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { DEADLINE_MS, eventually, NEVER } from '../../support/mysqld-sandbox.ts';
 import { openUndoServer } from '../../support/undo-server.ts';

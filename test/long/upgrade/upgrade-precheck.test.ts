@@ -7,9 +7,9 @@ import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { KNOWN_VARIABLES, NEW_IN_9 } from '@radondb/api/my-cnf';
 import { Sessions } from '@radondb/mysql/client';
-import { InstalledSeries } from '../../../agent/src/upgrade/installed-series.ts';
-import { openTables } from '../../../agent/src/upgrade/open-tables.ts';
-import { precheck } from '../../../agent/src/upgrade/precheck.ts';
+import { InstalledSeries } from '../../../agent/src/ha/mysqld/installed-series.ts';
+import { openTables } from '../../../agent/src/features/upgrade-check/open-tables.ts';
+import { precheck } from '../../../agent/src/features/upgrade-check/precheck.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { NEVER, openMysqldSandbox, type SandboxMember } from '../../support/mysqld-sandbox.ts';
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseInspectSessionsAnswer, parseLocateSessionAnswer } from '@radondb/api/agent-protocol';
 import { createProxy, RouteTable } from '@radondb/proxy';
-import { SessionQueries } from '../../../agent/src/proxy/server-queries.ts';
+import { SessionQueries } from '../../../agent/src/ha/proxy/server-queries.ts';
 import mysql from '../mysql2.ts';
 import { eventually, NEVER, openMysqldSandbox } from '../mysqld-sandbox.ts';
 

@@ -1,5 +1,5 @@
 /** One seeded migration: a period of faults and requests, followed by a fault-free period. */
-import { isMigrating } from '../../../src/core/site.ts';
+import { isMigrating } from '../../../src/ha/core/site.ts';
 import { Violation } from '../model/checks.ts';
 import { proposeRevoke } from '../model/leader.ts';
 import { describe, endFaults, eventsOf, fairRound, isHealthy, pickEvent } from '../model/run.ts';

@@ -1,13 +1,17 @@
 /** The model of a migration: a cluster, an external source, and the cutover. */
 import { collectGtids, containsGtids, formatGtidSet, type GtidSet, unionGtids } from '@radondb/api';
-import { type ClusterEntry, currentPrimaryship, quorumOf } from '../../../src/core/cluster-log.ts';
+import {
+  type ClusterEntry,
+  currentPrimaryship,
+  quorumOf,
+} from '../../../src/ha/core/cluster-log.ts';
 import {
   MIGRATING,
   type SourceFacts,
   whyNotFinal,
   whyStillChanging,
-} from '../../../src/core/migration.ts';
-import { isMigrating } from '../../../src/core/site.ts';
+} from '../../../src/ha/core/migration.ts';
+import { isMigrating } from '../../../src/ha/core/site.ts';
 import { nameOf, Violation } from '../model/checks.ts';
 import type { Tx } from '../model/mysql.ts';
 import { Node } from '../model/node.ts';

@@ -6,7 +6,7 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
-import { currentPrimaryship, type ElectEntry } from '../../../src/core/cluster-log.ts';
+import { currentPrimaryship, type ElectEntry } from '../../../src/ha/core/cluster-log.ts';
 import type { Tx } from './mysql.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';

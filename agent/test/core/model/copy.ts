@@ -1,7 +1,7 @@
 /** Models the copy of a clone, which runs beside the member's steps and outlasts epochs. */
 import { collectGtids, EMPTY_GTIDS } from '@radondb/api';
-import { currentPrimaryship, type Primaryship } from '../../../src/core/cluster-log.ts';
-import { isStandby, upstreamOf } from '../../../src/core/site.ts';
+import { currentPrimaryship, type Primaryship } from '../../../src/ha/core/cluster-log.ts';
+import { isStandby, upstreamOf } from '../../../src/ha/core/site.ts';
 import { checkCopy } from './checks.ts';
 import type { Copy, Node } from './node.ts';
 import { answers, checkSubstitutes, hasSubstitutes, VOLUNTARY } from './repair.ts';

@@ -8,8 +8,8 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
-import { lostIn } from '../../../src/core/content.ts';
-import { isStandby, mayRewind, upstreamOf } from '../../../src/core/site.ts';
+import { lostIn } from '../../../src/ha/core/content.ts';
+import { isStandby, mayRewind, upstreamOf } from '../../../src/ha/core/site.ts';
 import { checkWhole } from './checks.ts';
 import { syncBeforeCounting } from './gate.ts';
 import type { JobOf } from './job-of.ts';

@@ -1,4 +1,4 @@
-/** The relay log gate of `durability: strict` (agent/src/relay-gate). */
+/** The relay log gate of `durability: strict` (agent/src/ha/relay-gate). */
 import type { Receiver } from './mysql.ts';
 import type { Node } from './node.ts';
 import type { Ack, World } from './world.ts';

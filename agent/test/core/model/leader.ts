@@ -1,8 +1,8 @@
 /** Models the raft leader. Any member with a quorum may act as one, even from a stale view. */
 import { formatGtidSet, unionGtids } from '@radondb/api';
-import type { Promised } from '../../../src/core/choose.ts';
-import { type ClusterEntry, currentPrimaryship } from '../../../src/core/cluster-log.ts';
-import { isStandby } from '../../../src/core/site.ts';
+import type { Promised } from '../../../src/ha/core/choose.ts';
+import { type ClusterEntry, currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
+import { isStandby } from '../../../src/ha/core/site.ts';
 import { checkWhole, Violation } from './checks.ts';
 import { syncBeforeCounting } from './gate.ts';
 import { awaitsNoOps } from './no-ops.ts';

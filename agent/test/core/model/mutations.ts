@@ -1,14 +1,14 @@
 /** Each mutation disables one rule of docs/design/failover.md. The model must detect them all. */
 import { countGtids } from '@radondb/api';
-import { choosePrimary, type Promised } from '../../../src/core/choose.ts';
+import { choosePrimary, type Promised } from '../../../src/ha/core/choose.ts';
 import {
   acknowledgementsFor,
   applyEntry,
   type ClusterState,
   lastOpened,
-} from '../../../src/core/cluster-log.ts';
-import { planFollow } from '../../../src/core/content.ts';
-import { decideRewind } from '../../../src/core/rewind.ts';
+} from '../../../src/ha/core/cluster-log.ts';
+import { planFollow } from '../../../src/ha/core/content.ts';
+import { decideRewind } from '../../../src/ha/core/rewind.ts';
 import { neverElectingB } from './roles.ts';
 import type { Rules } from './rules.ts';
 import type { RunOptions } from './run.ts';

@@ -1,7 +1,7 @@
 /** Models how the agent handles FLUSH on a replica. */
 import { collectGtids, containsGtids, isEmptyGtids } from '@radondb/api';
-import { currentPrimaryship, lastOpened, noOpsOf } from '../../../src/core/cluster-log.ts';
-import { beyond } from '../../../src/core/content.ts';
+import { currentPrimaryship, lastOpened, noOpsOf } from '../../../src/ha/core/cluster-log.ts';
+import { beyond } from '../../../src/ha/core/content.ts';
 import { checkUniqueGtid, nameOf } from './checks.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';

@@ -1,15 +1,15 @@
 /** One member of the model: an agent, what it remembers on disk and in memory, and its mysqld. */
 
-import type { Promised } from '../../../src/core/choose.ts';
-import type { CopyView } from '../../../src/core/clone.ts';
+import type { Promised } from '../../../src/ha/core/choose.ts';
+import type { CopyView } from '../../../src/ha/core/clone.ts';
 import {
   type ClusterState,
   EMPTY_CLUSTER,
   type Primaryship,
-} from '../../../src/core/cluster-log.ts';
-import type { MemberView } from '../../../src/core/member-step.ts';
-import { acknowledges, type VoterChange } from '../../../src/core/voter-change.ts';
-import type { MemberRecord } from '../../../src/disk/member-file.ts';
+} from '../../../src/ha/core/cluster-log.ts';
+import type { MemberView } from '../../../src/ha/core/member-step.ts';
+import { acknowledges, type VoterChange } from '../../../src/ha/core/voter-change.ts';
+import type { MemberRecord } from '../../../src/ha/disk/member-file.ts';
 import { Mysql, type Tx } from './mysql.ts';
 import type { Rules } from './rules.ts';
 
@@ -87,7 +87,7 @@ export interface ChangeJob {
 }
 
 export type Trim = Extract<
-  ReturnType<typeof import('../../../src/core/content.ts').planFollow>,
+  ReturnType<typeof import('../../../src/ha/core/content.ts').planFollow>,
   { kind: 'trim' }
 >;
 

@@ -1,7 +1,7 @@
 /** Models a promotion: the elected member prepares, proposes `open`, and accepts clients. */
 import { collectGtids, containsGtids, formatGtidSet, parseGtidSet } from '@radondb/api';
-import { areAcknowledgementsComing } from '../../../src/core/barrier-wait.ts';
-import type { Primaryship } from '../../../src/core/cluster-log.ts';
+import { areAcknowledgementsComing } from '../../../src/ha/core/barrier-wait.ts';
+import type { Primaryship } from '../../../src/ha/core/cluster-log.ts';
 import { checkOpened, checkWritable } from './checks.ts';
 import type { JobOf } from './job-of.ts';
 import { start, startApplier } from './mysqld-control.ts';

@@ -1,8 +1,8 @@
 /** Appliers that stop at a transaction, and the rebuilds that repair them (I13). */
 import { unionGtids } from '@radondb/api';
-import { currentPrimaryship } from '../../../src/core/cluster-log.ts';
-import { lostIn } from '../../../src/core/content.ts';
-import type { OtherReplica } from '../../../src/core/repair.ts';
+import { currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
+import { lostIn } from '../../../src/ha/core/content.ts';
+import type { OtherReplica } from '../../../src/ha/core/repair.ts';
 import { nameOf, Violation } from './checks.ts';
 import { syncBeforeCounting } from './gate.ts';
 import type { JobOf } from './job-of.ts';

@@ -4,8 +4,8 @@
  */
 import { collectGtids, containsGtids, EMPTY_GTIDS, formatGtidSet } from '@radondb/api';
 import type { BinlogTransaction } from '@radondb/mysql/binlog';
-import { beyond } from '../../../src/core/content.ts';
-import type { RewindFacts } from '../../../src/core/rewind.ts';
+import { beyond } from '../../../src/ha/core/content.ts';
+import type { RewindFacts } from '../../../src/ha/core/rewind.ts';
 import { checkWhole } from './checks.ts';
 import type { JobOf } from './job-of.ts';
 import type { Tx } from './mysql.ts';

@@ -1,6 +1,6 @@
 /** `spec.primary` in the model and the simulation. */
 import type { ElectionSettings } from '@radondb/api/agent-protocol';
-import { choosePrimary } from '../../../src/core/choose.ts';
+import { choosePrimary } from '../../../src/ha/core/choose.ts';
 
 const SETTINGS: readonly (ElectionSettings | undefined)[] = [
   { preferred: ['A'], nonPromotable: ['B'], differing: ['B'] },

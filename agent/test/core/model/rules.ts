@@ -3,17 +3,17 @@
  */
 
 import type { ElectionSettings } from '@radondb/api/agent-protocol';
-import { choosePrimary } from '../../../src/core/choose.ts';
-import { whyDiscardCopy } from '../../../src/core/clone.ts';
-import { acknowledgementsFor, applyEntry } from '../../../src/core/cluster-log.ts';
-import { isWholeAgain, planFollow } from '../../../src/core/content.ts';
-import { nextMemberStep } from '../../../src/core/member-step.ts';
-import { nextPauseStep } from '../../../src/core/pause.ts';
-import { rebuiltBefore, whyNoSubstitute } from '../../../src/core/repair.ts';
-import { decideRewind, whyNotRewound } from '../../../src/core/rewind.ts';
-import { neededSeries } from '../../../src/core/series.ts';
-import { planVoterChange } from '../../../src/core/voter-change.ts';
-import { amnesiaAfterBoot, boundByLog } from '../../../src/disk/member-file.ts';
+import { choosePrimary } from '../../../src/ha/core/choose.ts';
+import { whyDiscardCopy } from '../../../src/ha/core/clone.ts';
+import { acknowledgementsFor, applyEntry } from '../../../src/ha/core/cluster-log.ts';
+import { isWholeAgain, planFollow } from '../../../src/ha/core/content.ts';
+import { nextMemberStep } from '../../../src/ha/core/member-step.ts';
+import { nextPauseStep } from '../../../src/ha/core/pause.ts';
+import { rebuiltBefore, whyNoSubstitute } from '../../../src/ha/core/repair.ts';
+import { decideRewind, whyNotRewound } from '../../../src/ha/core/rewind.ts';
+import { neededSeries } from '../../../src/ha/core/series.ts';
+import { planVoterChange } from '../../../src/ha/core/voter-change.ts';
+import { amnesiaAfterBoot, boundByLog } from '../../../src/ha/disk/member-file.ts';
 
 export interface Rules {
   /** Slow starts leave less time in service, so the search for a planted bug goes without them. */

@@ -1,8 +1,8 @@
 /** Models the member's main loop stage by stage, with the core's real decisions. */
 import { containsGtids, parseGtidSet } from '@radondb/api';
-import { stepDuringCopy } from '../../../src/core/clone.ts';
-import { currentPrimaryship, lastOpened } from '../../../src/core/cluster-log.ts';
-import type { MemberStep } from '../../../src/core/member-step.ts';
+import { stepDuringCopy } from '../../../src/ha/core/clone.ts';
+import { currentPrimaryship, lastOpened } from '../../../src/ha/core/cluster-log.ts';
+import type { MemberStep } from '../../../src/ha/core/member-step.ts';
 import { continueCopy } from './copy.ts';
 import { becomeWhole, follow } from './follow.ts';
 import { kill, start } from './mysqld-control.ts';

@@ -3,8 +3,8 @@
  * the controller allows itself: safety must not depend on its order.
  */
 import { containsGtids, equalGtids } from '@radondb/api';
-import type { Promised } from '../../../src/core/choose.ts';
-import { type ClusterState, currentPrimaryship } from '../../../src/core/cluster-log.ts';
+import type { Promised } from '../../../src/ha/core/choose.ts';
+import { type ClusterState, currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
 import { Violation } from './checks.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';

@@ -1,5 +1,5 @@
 /** Models the primary's voter changes stage by stage, and the matching raft membership changes. */
-import type { Silence } from '../../../src/core/voter-change.ts';
+import type { Silence } from '../../../src/ha/core/voter-change.ts';
 import { acknowledging } from './checks.ts';
 import type { ChangeJob, Node } from './node.ts';
 import type { World } from './world.ts';

@@ -8,8 +8,8 @@ import {
   type ElectEntry,
   EMPTY_CLUSTER,
   quorumOf,
-} from '../../../src/core/cluster-log.ts';
-import { isStandby } from '../../../src/core/site.ts';
+} from '../../../src/ha/core/cluster-log.ts';
+import { isStandby } from '../../../src/ha/core/site.ts';
 import { checkAcknowledged, checkElected, checkUniqueGtid, checkWorld, nameOf } from './checks.ts';
 import { acknowledge, passGate } from './gate.ts';
 import type { Tx } from './mysql.ts';

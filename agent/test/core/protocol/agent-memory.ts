@@ -1,9 +1,9 @@
 /** A simulated agent's in-memory state about its peers and its work as raft leader. */
 
-import { HealthTable } from '../../../src/cluster/health-table.ts';
-import type { CommitWatch } from '../../../src/core/commit-watch.ts';
-import { Isolation } from '../../../src/core/isolation.ts';
-import type { SyncLatency } from '../../../src/core/slow-disk.ts';
+import { HealthTable } from '../../../src/ha/cluster/health-table.ts';
+import type { CommitWatch } from '../../../src/ha/core/commit-watch.ts';
+import { Isolation } from '../../../src/ha/core/isolation.ts';
+import type { SyncLatency } from '../../../src/ha/core/slow-disk.ts';
 import type { Job } from '../model/node.ts';
 
 export class AgentMemory {

@@ -3,7 +3,7 @@
  * receives the primary's writes. Both fail as soon as it commits, and the remaining voters must
  * still have every acknowledged write.
  */
-import type { VoterChange } from '../../../src/core/voter-change.ts';
+import type { VoterChange } from '../../../src/ha/core/voter-change.ts';
 import type { Node } from '../model/node.ts';
 import { clientWrites } from '../model/run.ts';
 import { wants } from './membership.ts';

@@ -1,5 +1,5 @@
 /** The faults and their weights. Each ends after a random time, or at the end of the run. */
-import { wantedVoters } from '../../../src/core/cluster-log.ts';
+import { wantedVoters } from '../../../src/ha/core/cluster-log.ts';
 import { flushes } from '../model/no-ops.ts';
 import type { Node } from '../model/node.ts';
 import { clientWrites, switchesOver } from '../model/run.ts';

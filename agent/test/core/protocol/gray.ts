@@ -1,7 +1,7 @@
 /** Faults that leave the primary alive and do not end by themselves, and what the agents see of them. */
 import { formatGtidSet, type MemberHealth } from '@radondb/api';
-import { commitWaitOf, watchCommits } from '../../../src/core/commit-watch.ts';
-import { fasterVoter, withSync } from '../../../src/core/slow-disk.ts';
+import { commitWaitOf, watchCommits } from '../../../src/ha/core/commit-watch.ts';
+import { fasterVoter, withSync } from '../../../src/ha/core/slow-disk.ts';
 import type { Node } from '../model/node.ts';
 import type { ProtocolWorld } from './world.ts';
 

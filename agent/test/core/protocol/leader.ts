@@ -1,14 +1,14 @@
 /** The coordinator in virtual time: gathers health reports and promises for core/coordinate.ts. */
 import { formatGtidSet, type MemberHealth } from '@radondb/api';
-import type { Choice } from '../../../src/core/choose.ts';
-import { type ClusterEntry, currentPrimaryship } from '../../../src/core/cluster-log.ts';
+import type { Choice } from '../../../src/ha/core/choose.ts';
+import { type ClusterEntry, currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
 import {
   COORDINATION_TIMES,
   coordinate,
   type LeaderView,
   type MemberObservation,
-} from '../../../src/core/coordinate.ts';
-import { isPromotionProgressing } from '../../../src/core/time-to-open.ts';
+} from '../../../src/ha/core/coordinate.ts';
+import { isPromotionProgressing } from '../../../src/ha/core/time-to-open.ts';
 import { Violation } from '../model/checks.ts';
 import { promiseOf } from '../model/leader.ts';
 import { awaitsNoOps } from '../model/no-ops.ts';

@@ -1,11 +1,11 @@
 /** Membership changes in virtual time. A decision may be stale by the time it is carried out. */
-import { type MemberAddress, wantedVoters } from '../../../src/core/cluster-log.ts';
+import { type MemberAddress, wantedVoters } from '../../../src/ha/core/cluster-log.ts';
 import {
   type MembershipStep,
   nextMembershipStep,
   type ObservedMember,
   type RaftMember,
-} from '../../../src/core/membership.ts';
+} from '../../../src/ha/core/membership.ts';
 import type { Node } from '../model/node.ts';
 import { adopt, begin, lockOut } from '../model/voters.ts';
 import type { ProtocolWorld } from './world.ts';

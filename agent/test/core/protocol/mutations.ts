@@ -1,8 +1,8 @@
 /** The mutations of the simulation, each with a world and fault weights that expose it. */
 import { EMPTY_GTIDS } from '@radondb/api';
-import { whyDiscardCopy } from '../../../src/core/clone.ts';
-import { applyEntry } from '../../../src/core/cluster-log.ts';
-import { nextPauseStep } from '../../../src/core/pause.ts';
+import { whyDiscardCopy } from '../../../src/ha/core/clone.ts';
+import { applyEntry } from '../../../src/ha/core/cluster-log.ts';
+import { nextPauseStep } from '../../../src/ha/core/pause.ts';
 import { MUTATIONS as OF_THE_MODEL } from '../model/mutations.ts';
 import type { Rules } from '../model/rules.ts';
 import { FAULTS } from './faults.ts';

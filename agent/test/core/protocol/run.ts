@@ -1,7 +1,7 @@
 /** One seeded run in virtual time: bootstrap, a period of faults, and then recovery. */
 import { InvariantViolation } from '@radondb/raft/testing';
-import { quorumOf, wantedVoters } from '../../../src/core/cluster-log.ts';
-import { nextMemberStep } from '../../../src/core/member-step.ts';
+import { quorumOf, wantedVoters } from '../../../src/ha/core/cluster-log.ts';
+import { nextMemberStep } from '../../../src/ha/core/member-step.ts';
 import { checkOpened, Violation } from '../model/checks.ts';
 import type { Node } from '../model/node.ts';
 import { type Rules, SOUND } from '../model/rules.ts';

@@ -7,14 +7,14 @@ import {
   type ClusterEntry,
   type ClusterState,
   EMPTY_CLUSTER,
-} from '../../../src/core/cluster-log.ts';
+} from '../../../src/ha/core/cluster-log.ts';
 import {
   decodeEntry,
   decodeState,
   encodeEntry,
   encodeState,
-} from '../../../src/core/entry-codec.ts';
-import type { VoterChange } from '../../../src/core/voter-change.ts';
+} from '../../../src/ha/core/entry-codec.ts';
+import type { VoterChange } from '../../../src/ha/core/voter-change.ts';
 import { Violation } from '../model/checks.ts';
 import type { Tx } from '../model/mysql.ts';
 import type { Node } from '../model/node.ts';

@@ -2,7 +2,7 @@
 import { collectGtids } from '@radondb/api';
 import type { Span } from '@radondb/backup/archiver';
 import { isDiscarded, newestWriter } from '../../../../lib/backup/src/archiver/discarded.ts';
-import { currentPrimaryship } from '../../../src/core/cluster-log.ts';
+import { currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
 import type { Tx } from '../model/mysql.ts';
 import type { Node } from '../model/node.ts';
 

@@ -1,10 +1,10 @@
 /** Each mutation disables one rule of docs/design/sites.md. The model must detect them all. */
 import { followArchive } from '@radondb/backup/archiver';
-import { choosePrimary } from '../../../src/core/choose.ts';
-import { applyEntry } from '../../../src/core/cluster-log.ts';
-import { nextMemberStep } from '../../../src/core/member-step.ts';
-import { foundingSite, nextSiteStep } from '../../../src/core/site-step.ts';
-import { planCatchUp } from '../../../src/links/archive-plan.ts';
+import { choosePrimary } from '../../../src/ha/core/choose.ts';
+import { applyEntry } from '../../../src/ha/core/cluster-log.ts';
+import { nextMemberStep } from '../../../src/ha/core/member-step.ts';
+import { foundingSite, nextSiteStep } from '../../../src/ha/core/site-step.ts';
+import { planCatchUp } from '../../../src/ha/sites/archive-plan.ts';
 import type { SitesOptions } from './run.ts';
 
 export interface SiteMutation {

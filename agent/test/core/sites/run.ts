@@ -1,7 +1,7 @@
 /** One seeded run of two sites: a period of faults and requests, then a fault-free period. */
-import { lastOpened } from '../../../src/core/cluster-log.ts';
-import { isStandby, upstreamOf } from '../../../src/core/site.ts';
-import { isSameWriter, writerOf } from '../../../src/core/site-status.ts';
+import { lastOpened } from '../../../src/ha/core/cluster-log.ts';
+import { isStandby, upstreamOf } from '../../../src/ha/core/site.ts';
+import { isSameWriter, writerOf } from '../../../src/ha/core/site-status.ts';
 import { Violation } from '../model/checks.ts';
 import { Random } from '../model/random.ts';
 import { describe, endFaults, eventsOf, fairRound, isHealthy, pickEvent } from '../model/run.ts';

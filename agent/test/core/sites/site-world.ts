@@ -7,12 +7,12 @@ import {
   currentPrimaryship,
   lastOpened,
   quorumOf,
-} from '../../../src/core/cluster-log.ts';
-import { outsideOf } from '../../../src/core/history.ts';
-import { isStandby, type SiteChange, upstreamOf } from '../../../src/core/site.ts';
-import { isSameWriter, statusOf, writerOf } from '../../../src/core/site-status.ts';
-import { foundingSite, nextSiteStep, type Promotion } from '../../../src/core/site-step.ts';
-import { planCatchUp } from '../../../src/links/archive-plan.ts';
+} from '../../../src/ha/core/cluster-log.ts';
+import { outsideOf } from '../../../src/ha/core/history.ts';
+import { isStandby, type SiteChange, upstreamOf } from '../../../src/ha/core/site.ts';
+import { isSameWriter, statusOf, writerOf } from '../../../src/ha/core/site-status.ts';
+import { foundingSite, nextSiteStep, type Promotion } from '../../../src/ha/core/site-step.ts';
+import { planCatchUp } from '../../../src/ha/sites/archive-plan.ts';
 import { nameOf, Violation } from '../model/checks.ts';
 import type { JobOf } from '../model/job-of.ts';
 import type { Tx } from '../model/mysql.ts';

@@ -17,7 +17,7 @@ import type {
   RecoveryFindings,
   ReplicationSource,
   RewindOutcome,
-} from '../../../src/ports.ts';
+} from '../../../src/ha/ports.ts';
 
 type Exit = {
   readonly code: number | null;

@@ -11,12 +11,12 @@ import {
 } from '@radondb/api';
 import { pause, timeoutSignal } from '@radondb/runtime';
 import { virtualTime } from '../../../../test/support/virtual-time.ts';
-import { Coordinator } from '../../../src/cluster/coordinator.ts';
-import { HealthTable } from '../../../src/cluster/health-table.ts';
+import { Coordinator } from '../../../src/ha/cluster/coordinator.ts';
+import { HealthTable } from '../../../src/ha/cluster/health-table.ts';
 import { HA_TIMES } from '../../../src/config/agent-config.ts';
-import { decodeEntry } from '../../../src/core/entry-codec.ts';
-import { LivenessProbe } from '../../../src/member/health/liveness.ts';
-import { describeMember } from '../../../src/member/report/describe.ts';
+import { decodeEntry } from '../../../src/ha/core/entry-codec.ts';
+import { LivenessProbe } from '../../../src/ha/member/health/liveness.ts';
+import { describeMember } from '../../../src/ha/member/report/describe.ts';
 import { elect } from '../../core/builders.ts';
 import { aMember, CLOCK, type Harness, OPEN_UNDER_A, SILENT } from './a-member.ts';
 import { UnreachableError } from './fake-server.ts';

@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
 import { backupFolder, parseBackupManifest } from '@radondb/api/backup';
 import * as fc from 'fast-check';
-import { chooseDonor, settlement } from '../../../../agent/src/core/backup-source.ts';
+import {
+  chooseDonor,
+  settlement,
+} from '../../../../agent/src/features/backup/core/backup-source.ts';
 import { listBackups, readBackup } from '../../src/backups/catalog.ts';
 import { withHold } from '../../src/backups/hold.ts';
 import { deleteBackup } from '../../src/job/delete-backup.ts';

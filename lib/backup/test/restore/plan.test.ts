@@ -3,7 +3,7 @@ import { readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
-import { requireCompatible } from '../../../../agent/src/restore/adopt.ts';
+import { requireCompatible } from '../../../../agent/src/features/backup/restore/adopt.ts';
 import { readArchive } from '../../src/archiver/catalog.ts';
 import { planRestore } from '../../src/restore/plan.ts';
 import { writeRelayFile } from '../../src/restore/relay-file.ts';

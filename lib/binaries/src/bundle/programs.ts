@@ -16,9 +16,9 @@ function sdk(name: string, provides: readonly string[]): Program {
 /** The programs of a member, in the agent image and in a local cluster. */
 export const AGENT_PROGRAMS: readonly Program[] = [
   { source: 'agent/src/main.ts', file: 'agent.mjs' },
-  { source: 'agent/src/proxy/thread.ts', file: 'member-proxy.mjs' },
+  { source: 'agent/src/ha/proxy/thread.ts', file: 'member-proxy.mjs' },
   { source: 'agent/src/worker.ts', file: 'worker.mjs' },
-  { source: 'agent/src/relay-gate/thread.ts', file: 'relay-gate.mjs' },
+  { source: 'agent/src/ha/relay-gate/thread.ts', file: 'relay-gate.mjs' },
   { source: 'agent/src/install.ts', file: 'install.mjs' },
   sdk('azure-blob', ['@azure/storage-blob']),
   sdk('azure-identity', ['@azure/identity']),

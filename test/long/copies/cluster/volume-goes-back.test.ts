@@ -5,7 +5,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { newestOf } from '../../../../agent/src/disk/two-slot-file.ts';
+import { newestOf } from '../../../../agent/src/ha/disk/two-slot-file.ts';
 import {
   allMembers,
   type LocalMember,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { latestOfEachOutage, STABLE_MS } from '@radondb/api/status';
-import { MIN_GAP_MS } from '../../../../agent/src/core/write-gaps.ts';
+import { MIN_GAP_MS } from '../../../../agent/src/ha/core/write-gaps.ts';
 import { connectMysql } from '../../../support/profile.ts';
 import { DemoCluster, type Status } from '../../../support/radondb-command.ts';
 import { SteadyWriter } from '../../../support/steady-writer.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { RowDataPacket } from 'mysql2/promise';
-import { readRecord } from '../../../../agent/src/disk/member-file.ts';
+import { readRecord } from '../../../../agent/src/ha/disk/member-file.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
 import { connectMysql } from '../../../support/profile.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { mysqldLayout } from '../../../../agent/src/mysqld/layout.ts';
+import { mysqldLayout } from '../../../../agent/src/ha/mysqld/layout.ts';
 import { holdShutdown } from '../../../support/slow-shutdown.ts';
 import { withoutBothSeries as skip, startOnOldSeries } from '../../../support/upgraded-demo.ts';
 

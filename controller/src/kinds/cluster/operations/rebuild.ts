@@ -1,6 +1,6 @@
 /**
  * Replaces a replica's data with a clone. The agent refuses if that would endanger an acknowledged
- * write (agent/src/member/repair/rebuild.ts), and executes each ID once. The request is repeated
+ * write (agent/src/ha/member/repair/rebuild.ts), and executes each ID once. The request is repeated
  * until the agent's report has the ID, because it can be lost or canceled by a newer epoch.
  */
 

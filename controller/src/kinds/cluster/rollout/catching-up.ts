@@ -4,7 +4,7 @@
 import { containsGtids, type MysqlReport, parseGtidSet, unionGtids } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status';
 
-/** The same limit as for a joining member (agent/src/core/membership.ts). */
+/** The same limit as for a joining member (agent/src/ha/core/membership.ts). */
 const MAX_LAG_MS = 5_000;
 
 /**

@@ -1,0 +1,72 @@
+/** The endpoints of a restore, and what a restore adds to the member's report. */
+import type { MemberReport } from '@radondb/api';
+import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol';
+import { describeRestoreProgress } from '@radondb/api/status';
+import type { AgentHandlers } from '../../../http/agent-api.ts';
+import { RestoreKeeper } from './keeper.ts';
+import type { MemberContext, Needs } from '../../../ha/member/context.ts';
+import { liveEpoch } from '../../../ha/member/epoch-mark.ts';
+import type { Monitor } from '../../../ha/member/report/monitor.ts';
+import { SupersededError } from '../../../ha/member/superseded-error.ts';
+
+const DENY_MS = 5_000;
+/** The pod is deleted within seconds, unless the controller has stopped or canceled the cutover. */
+const DRAINED_FOR_MS = 30_000;
+
+type Names = 'status' | 'stageRestore' | 'discardRestore' | 'drain' | 'planRestore' | 'find';
+
+export function restoreHandlers(
+  context: MemberContext,
+  monitor: Monitor,
+): Required<Pick<AgentHandlers, Names>> {
+  const keeper = new RestoreKeeper(context);
+  return {
+    status: async () => withRestore(await monitor.report(), await keeper.report()),
+    stageRestore: (request) => keeper.stage(request),
+    discardRestore: ({ id }) => keeper.discard(id),
+    drain: async (request, { signal }) => {
+      await requireKnown(keeper, request);
+      await drain(context, signal);
+    },
+    planRestore: (request, { signal }) => keeper.plan(request, signal),
+    find: (request, { signal }) => keeper.find(request, signal),
+  };
+}
+
+/** A member without data reports the progress of its restore as its state. */
+function withRestore(report: MemberReport, restore: RestoreReport | null): MemberReport {
+  if (restore === null || report.disk?.hasData !== false) return { ...report, restore };
+  const { state, failure, progress } = restore;
+  if (failure !== undefined) return { ...report, restore, state: 'failed', why: failure.message };
+  if (state !== 'running') return { ...report, restore };
+  const why = `restoring. ${describeRestoreProgress(progress)}`;
+  return { ...report, restore, state: 'starting', why };
+}
+
+async function requireKnown(keeper: RestoreKeeper, { id }: RestoreId): Promise<void> {
+  if ((await keeper.report())?.id !== id) throw new SupersededError(`it has no restore ${id}`);
+}
+
+/**
+ * Stops writes before a cutover. The primary's disk has them all, and it becomes the undo copy.
+ * The ending timeline's archive gets its last transactions when the agent stops.
+ */
+async function drain(
+  context: Needs<'primaryState' | 'server' | 'supervisor' | 'switchoverState'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { server, supervisor, primaryState, switchoverState } = context;
+  const { serving } = primaryState;
+  const isServing = (): boolean =>
+    liveEpoch(serving, server) !== null && primaryState.serving === serving;
+  if (!isServing()) throw new SupersededError('it is not the writable primary');
+  if (await primaryState.drainForCutover(() => server.sql.denyWrites(DENY_MS, signal))) {
+    // Only a new epoch may make a server writable again, so this one is ended.
+    const giveUp = (): void => {
+      if (!isServing() || switchoverState.isTerminating) return;
+      supervisor.kill('CutoverTimedOut').catch(() => {});
+    };
+    setTimeout(giveUp, DRAINED_FOR_MS).unref();
+  }
+  if (!isServing()) throw new SupersededError('it is no longer the writable primary');
+}
