@@ -12,8 +12,8 @@ import { countUnread } from '../agent/src/features/logs/query-logs.ts';
 import { saveTail } from '../agent/src/ha/mysqld/files/evidence.ts';
 import { mysqldLayout } from '../agent/src/ha/mysqld/layout.ts';
 import { aFolder, aMember, aStore, FOLDER, gtids } from '../lib/backup/test/archiver/an-archive.ts';
-import { Journal } from '../lib/local-runtime/src/api-server/journal/journal.ts';
-import { startApiServer } from '../lib/local-runtime/src/api-server/server.ts';
+import { Journal } from '../local-runtime/src/api-server/journal/journal.ts';
+import { startApiServer } from '../local-runtime/src/api-server/server.ts';
 import { FileLog } from '../raft/src/node/file-log.ts';
 import { eventually } from './support/wait.ts';
 

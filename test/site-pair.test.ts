@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/kube/resources';
 import { LinkKeys } from '../agent/src/ha/sites/keys.ts';
 import { runCli } from '../cli/test/run-cli.ts';
-import { startApiServer } from '../lib/local-runtime/src/api-server/index.ts';
-import { clientOf } from '../lib/local-runtime/src/control-plane/connection.ts';
-import { installDefinitions } from '../lib/local-runtime/src/control-plane/definitions.ts';
+import { startApiServer } from '../local-runtime/src/api-server/index.ts';
+import { clientOf } from '../local-runtime/src/control-plane/connection.ts';
+import { installDefinitions } from '../local-runtime/src/control-plane/definitions.ts';
 
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
 const CRDS = join(import.meta.dirname, '../manifests/crds');

@@ -15,9 +15,9 @@ import { isAlreadyExists, unless } from '../../lib/kube/src/client/api-error.ts'
 import type { KubeObject } from '../../lib/kube/src/kube-object.ts';
 import { Reflector } from '../../lib/kube/src/reflector/reflector.ts';
 import * as resources from '../../lib/kube/src/resources.ts';
-import { clientOf } from '../../lib/local-runtime/src/control-plane/connection.ts';
-import { installDefinitions } from '../../lib/local-runtime/src/control-plane/definitions.ts';
-import { startControlPlane } from '../../lib/local-runtime/src/kube/control-plane.ts';
+import { clientOf } from '../../local-runtime/src/control-plane/connection.ts';
+import { installDefinitions } from '../../local-runtime/src/control-plane/definitions.ts';
+import { startControlPlane } from '../../local-runtime/src/kube/control-plane.ts';
 import { bundleTo } from '../../test/support/bundle-to.ts';
 import { cpusBetween, cpuTimes } from './cpu-times.ts';
 import { createCluster } from './features.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LOCAL_SOURCE } from '@radondb/local-runtime/page';
 import { failoverStatus } from '../../lib/api/src/status/failovers.ts';
-import { renderClusters } from '../../lib/local-runtime/src/page/render.ts';
+import { renderClusters } from '../../local-runtime/src/page/render.ts';
 import { kubeView } from '../src/dashboard/kube-view.ts';
 
 const aFailover = (epoch, openedAtMs) => ({

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { boxLayout } from '@radondb/local-runtime';
-import { serveControl } from '../../lib/local-runtime/src/control/server.ts';
+import { serveControl } from '../../local-runtime/src/control/server.ts';
 import { fakeApi } from './fake-api.ts';
 import { runCli } from './run-cli.ts';
 import { stoppedCluster } from './stopped-cluster.ts';

@@ -58,8 +58,12 @@ export async function releasedRoot(commit = SECOND_RELEASE): Promise<string> {
   }
 }
 
-/** A path of this checkout in another tree. Until 0.5.0, the libraries were at the top level. */
+/**
+ * A path of this checkout in another tree. Until 0.5.0, the libraries were at the top level and the
+ * local runtime was in `box`. In 0.6.0, the local runtime was in `lib`.
+ */
 export function pathIn(root: string, path: string): string {
-  if (existsSync(join(root, 'lib'))) return join(root, path);
-  return join(root, path.replace(/^lib\/local-runtime/, 'box').replace(/^lib\//, ''));
+  if (existsSync(join(root, 'local-runtime'))) return join(root, path);
+  if (existsSync(join(root, 'lib'))) return join(root, path.replace(/^local-runtime/, 'lib/$&'));
+  return join(root, path.replace(/^local-runtime/, 'box').replace(/^lib\//, ''));
 }

@@ -94,7 +94,7 @@ async function* routes({ read, load, has }) {
     agent: 'agent',
     controller: 'controller',
     webhook: 'webhook',
-    box: 'lib/local-runtime',
+    box: 'local-runtime',
   };
   for (const [name, folder] of Object.entries(folders)) {
     const texts = read(`${folder}/src/**/*.ts`, ['**/api-server/**']);

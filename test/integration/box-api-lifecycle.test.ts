@@ -6,7 +6,7 @@ import { request as httpsRequest } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { type ApiServer, startApiServer } from '../../lib/local-runtime/src/api-server/index.ts';
+import { type ApiServer, startApiServer } from '../../local-runtime/src/api-server/index.ts';
 import { startTestWebhook } from '../long/local/api-conformance/webhook.ts';
 import { waiting } from '../support/wait.ts';
 
@@ -425,7 +425,7 @@ describe("the box's API server", () => {
 /** A server in its own process, so that it can be killed. */
 async function spawnServer(folder: string): Promise<Client & { kill(): Promise<void> }> {
   const code = `
-    import { startApiServer } from '${new URL('../../lib/local-runtime/src/api-server/index.ts', import.meta.url)}';
+    import { startApiServer } from '${new URL('../../local-runtime/src/api-server/index.ts', import.meta.url)}';
     const quiet = { debug() {}, info() {}, warn() {} };
     const server = await startApiServer({ dataDir: process.argv[1], log: quiet, signal: new AbortController().signal });
     console.log(JSON.stringify({ url: server.url, caPem: server.caPem, token: server.token }));`;

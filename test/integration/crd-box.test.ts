@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findKubeParts } from '@radondb/binaries';
-import { startApiServer } from '../../lib/local-runtime/src/api-server/index.ts';
+import { startApiServer } from '../../local-runtime/src/api-server/index.ts';
 import { describeKinds, type Server } from './crd/suite.ts';
 
 const LOG = { info: () => {}, warn: () => {}, error: () => {}, debug: () => {} };

@@ -1,7 +1,7 @@
 /** One node: containerd, kubelet and kube-proxy on a machine of their own, which can lose its power, boot again, and be cut off. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type KubeProcess, startProcess } from '../../lib/local-runtime/src/kube/kube-process.ts';
+import { type KubeProcess, startProcess } from '../../local-runtime/src/kube/kube-process.ts';
 import {
   CONTAINERD_SOCKET,
   containerdConfig,

@@ -6,7 +6,7 @@ import { findKubeParts, runCommand } from '@radondb/binaries';
 import { parse } from 'yaml';
 import { KUBE_PARTS, type KubePartName } from '../../../lib/binaries/src/kube/parts.ts';
 import { PINS_DIR } from '../../../lib/binaries/src/kube/pins.ts';
-import { startProcess } from '../../../lib/local-runtime/src/kube/kube-process.ts';
+import { startProcess } from '../../../local-runtime/src/kube/kube-process.ts';
 import type { NodeCluster } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 

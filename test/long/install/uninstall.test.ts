@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { findKubeParts } from '@radondb/binaries';
 import { pino } from 'pino';
-import { startApiServer } from '../../../lib/local-runtime/src/api-server/index.ts';
+import { startApiServer } from '../../../local-runtime/src/api-server/index.ts';
 import {
   type ControllerProcess,
   startController,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { findKubeParts } from '@radondb/binaries';
-import { startApiServer } from '../../../lib/local-runtime/src/api-server/index.ts';
+import { startApiServer } from '../../../local-runtime/src/api-server/index.ts';
 import { startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import type { KubectlTarget } from '../../support/kube/kubectl.ts';

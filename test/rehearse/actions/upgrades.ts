@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { pino } from 'pino';
-import { preparePrograms } from '../../../lib/local-runtime/src/programs.ts';
+import { preparePrograms } from '../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT } from '../../compatibility/released.ts';
 import type { Action } from '../plan.ts';
 import { killControlPlane } from './faults.ts';

@@ -3,7 +3,7 @@ import {
   type ControlPlaneOptions as Options,
   type ControlPlane as RunningPlane,
   startControlPlane as start,
-} from '../../../lib/local-runtime/src/kube/control-plane.ts';
+} from '../../../local-runtime/src/kube/control-plane.ts';
 import { findControlPlane } from './find.ts';
 import type { KubectlTarget } from './kubectl.ts';
 

@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pino } from 'pino';
-import { preparePrograms } from '../../../../lib/local-runtime/src/programs.ts';
+import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { releasedRoot } from '../../../compatibility/released.ts';
 import { backupJobsOf } from '../../../support/backup-job.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
-import { preparePrograms } from '../../../../lib/local-runtime/src/programs.ts';
+import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT, releasedRoot } from '../../../compatibility/released.ts';
 import { pidOf } from '../../../compatibility/upgrade-cluster.ts';
 import { startAzurite, startFakeGcs } from '../../../support/cloud-stores.ts';

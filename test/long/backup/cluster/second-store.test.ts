@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { LOCAL_STORE } from '@radondb/api';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { boxLayout } from '../../../../lib/local-runtime/src/data-folder/layout.ts';
+import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { startMinio, withoutMinio } from '../../../support/minio.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../../support/radondb-command.ts';

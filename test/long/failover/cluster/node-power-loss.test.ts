@@ -4,8 +4,8 @@ import { existsSync, readFileSync, renameSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { boxLayout } from '../../../../lib/local-runtime/src/data-folder/layout.ts';
-import { bootId } from '../../../../lib/local-runtime/src/processes/proc.ts';
+import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
+import { bootId } from '../../../../local-runtime/src/processes/proc.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
 import { connectMysql } from '../../../support/profile.ts';
 import { DemoCluster } from '../../../support/radondb-command.ts';

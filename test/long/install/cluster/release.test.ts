@@ -14,7 +14,7 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOCAL_STORE } from '@radondb/api';
 import { findKubeParts } from '@radondb/binaries';
-import { boxLayout } from '../../../../lib/local-runtime/src/data-folder/layout.ts';
+import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { LAST_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
 import { Installation, ROOT } from '../../../support/installed-package.ts';
 

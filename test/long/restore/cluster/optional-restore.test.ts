@@ -4,7 +4,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
-import { boxLayout } from '../../../../lib/local-runtime/src/data-folder/layout.ts';
+import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { declaredObjects } from '../../../support/declared-objects.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../../support/radondb-command.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { pino } from 'pino';
-import { type Programs, preparePrograms } from '../../../../lib/local-runtime/src/programs.ts';
+import { type Programs, preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT, FIFTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
 import { pidOf } from '../../../compatibility/upgrade-cluster.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';

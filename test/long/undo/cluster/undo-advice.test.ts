@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { pino } from 'pino';
-import { preparePrograms } from '../../../../lib/local-runtime/src/programs.ts';
+import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT, FIFTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
 import { adminOf } from '../../../support/agent-login.ts';
 import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
