@@ -31,6 +31,14 @@ test('an import against the table is reported, also a dynamic or a relative one'
   ]);
 });
 
+test('a library that imports a program is reported, although the table allows it', () => {
+  const files = { 'low/src/main.ts': '', 'lib/high/src/one.ts': USES_LOW['high/src/main.ts'] };
+  assert.equal(
+    problemsOf(files)[0],
+    'lib/high/src/one.ts: a library must not import the program low',
+  );
+});
+
 test('a table entry that no source needs is reported', () => {
   assert.deepEqual(problemsOf({}), ['ARCHITECTURE.md: high does not import low']);
 });

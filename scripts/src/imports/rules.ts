@@ -24,6 +24,8 @@ export function importProblems(sources: ReadonlyMap<string, string>, allowed: Al
   const problems: string[] = [];
   const unused = new Set([...allowed].flatMap(([from, all]) => all.map((to) => `${from} ${to}`)));
   const folders: FolderImports = new Map();
+  const topLevel = new Set(sources.keys().map((file) => file.split('/')[0]));
+  const programs = topLevel.difference(new Set(['lib', 'raft']));
   for (const [file, text] of sources) {
     const [folder = ''] = file.split('/src/');
     const own = posix.basename(folder);
@@ -32,6 +34,8 @@ export function importProblems(sources: ReadonlyMap<string, string>, allowed: Al
       const target = posix.join(posix.dirname(file), specifier);
       if (other === undefined && target.startsWith(`${folder}/`)) record(folders, file, target);
       else if (other === undefined) problems.push(`${file}: import ${specifier} by package name`);
+      else if (folder.startsWith('lib/') && programs.has(other))
+        problems.push(`${file}: a library must not import the program ${other}`);
       else if (allowed.get(own)?.includes(other)) unused.delete(`${own} ${other}`);
       else problems.push(`${file}: ARCHITECTURE.md does not allow ${own} to import ${other}`);
     }
