@@ -15,7 +15,7 @@ test('the logs of a killed test outlive the folder of its cluster', async (t) =>
   const killed = `const { CleanUpGuard } = await import(process.argv[1]);
     new CleanUpGuard(process.argv[2], ['true'], process.env);
     process.kill(process.pid, 'SIGKILL');`;
-  const guard = import.meta.resolve('./support/clean-up-guard.ts');
+  const guard = import.meta.resolve('./support/machine/clean-up-guard.ts');
   const env = { ...process.env, RADONDB_KEEP_LOGS: join(root, 'kept') };
   spawnSync(process.execPath, ['-e', killed, guard, folder], { env });
   await eventually('the folder is removed', () => !existsSync(folder));

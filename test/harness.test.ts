@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkVerifications } from './rehearse/checks.ts';
-import { Profile } from './support/profile.ts';
+import { Profile } from './support/cluster/profile.ts';
+import { unexcusedWarnings } from './support/cluster/starvation.ts';
 import { testSeed } from './support/seed.ts';
-import { unexcusedWarnings } from './support/starvation.ts';
-import { SteadyWriter } from './support/steady-writer.ts';
 import { waiting } from './support/wait.ts';
+import { SteadyWriter } from './support/workloads/steady-writer.ts';
 
 test('a wait ends at an error unless it retries, and explains its timeout', async () => {
   const until = waiting({ withinMs: 5, explain: () => ({ ready: 2 }) });

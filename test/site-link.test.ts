@@ -11,8 +11,8 @@ import * as fc from 'fast-check';
 import { LinkKeys } from '../agent/src/ha/sites/keys.ts';
 import { Profiles } from '../agent/src/ha/sites/profiles.ts';
 import { splice } from '../agent/src/ha/sites/splice.ts';
-import { aLink, linkedSites, WRITER } from './support/linked-sites.ts';
-import { eventually } from './support/mysqld-sandbox.ts';
+import { eventually } from './support/mysql/mysqld-sandbox.ts';
+import { aLink, linkedSites, WRITER } from './support/sites/linked-sites.ts';
 
 async function twoSites(t) {
   const directory = await mkdtemp(join(tmpdir(), 'radondb-link-'));

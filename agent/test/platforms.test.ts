@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MEMBER_PORTS } from '@radondb/api';
-import { AddressBook } from '../src/ha/cluster/address-book.ts';
-import { PeerWatch } from '../src/ha/cluster/peer-watch.ts';
 import { podMyCnf } from '../src/config/pod-config.ts';
 import { podEnvironment } from '../src/config/pod-settings.ts';
+import { AddressBook } from '../src/ha/cluster/address-book.ts';
+import { PeerWatch } from '../src/ha/cluster/peer-watch.ts';
 
 const placeIn = (host, more = {}) =>
   podEnvironment({ RADONDB_MEMBER: 'demo-0', KUBERNETES_SERVICE_HOST: host, ...more });

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MysqlStatementError } from '@radondb/mysql/client';
-import { auditAccounts } from '../src/features/logs/audit-accounts.ts';
 import { expiredAccounts } from '../src/features/accounts/expired-accounts.ts';
+import { auditAccounts } from '../src/features/logs/audit-accounts.ts';
 
 const withoutRole = () => expiredAccounts().find(({ runsOn }) => runsOn === 'always');
 

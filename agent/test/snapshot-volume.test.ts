@@ -3,9 +3,9 @@ import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
+import { removeUnusedSnapshot } from '../src/features/backup/restore/snapshot.ts';
 import { MemberFile } from '../src/ha/disk/member-file.ts';
 import { dropDonorIdentity, readSnapshotData } from '../src/ha/disk/snapshot-volume.ts';
-import { removeUnusedSnapshot } from '../src/features/backup/restore/snapshot.ts';
 
 const DONOR = { member: 'demo-1', clusterId: 'c' };
 const NEW = { member: 'demo-3', clusterId: 'c' };

@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PeerRefusedError } from '@radondb/agent-client';
 import { switchover } from '../src/ha/handlers.ts';
-import { describeFailure } from '../src/http/api-failure.ts';
 import { SwitchoverRefusedError } from '../src/ha/member/switchover/switchover.ts';
+import { describeFailure } from '../src/http/api-failure.ts';
 
 /** The answer of the member `asked` when the switchover on the primary, db-0, fails as `run` does. */
 async function failureOf(asked, run) {

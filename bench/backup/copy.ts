@@ -10,8 +10,8 @@ import { openStore } from '../../lib/backup/src/store/index.ts';
 import { FOLDER, TIMELINE } from '../../lib/backup/test/archiver/an-archive.ts';
 import { bundleProgram } from '../../lib/binaries/src/bundle/index.ts';
 import { AGENT } from '../../scripts/src/images/product.ts';
-import { startMinio } from '../../test/support/minio.ts';
-import { fillStore } from '../../test/support/second-store.ts';
+import { startMinio } from '../../test/support/backup/minio.ts';
+import { fillStore } from '../../test/support/backup/second-store.ts';
 
 const TARGET = { ratio: 0.7, mib: 300 };
 const SEGMENT_BYTES = 4e6;

@@ -4,10 +4,10 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { backupFolder } from '../../lib/api/src/backup/index.ts';
-import { startMinio } from '../../test/support/minio.ts';
-import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
-import { growTables } from '../../test/support/restore-demo.ts';
+import { startMinio } from '../../test/support/backup/minio.ts';
+import { growTables } from '../../test/support/backup/restore-demo.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
+import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysql/mysqld-sandbox.ts';
 import { WideArea } from '../sites/wide-area.ts';
 import { openRuns, print } from './runs.ts';
 
@@ -54,7 +54,7 @@ const sandbox = await openMysqldSandbox(found.installation);
 const minio = await startMinio();
 const network = new WideArea();
 try {
-  const manifest = join(import.meta.dirname, '../../test/support/one-voter.yaml');
+  const manifest = join(import.meta.dirname, '../../test/support/cluster/one-voter.yaml');
   await demo.ok('up', '--detach', '--timeout', '180s', '-f', manifest);
   const runs = await openRuns(demo, sandbox);
   const path = join(demo.folder, 'store');

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { formatBytes } from '../../lib/api/src/index.ts';
 import { proveRecovery } from '../../lib/backup/src/job/prove.ts';
 import { verifyBackup } from '../../lib/backup/src/job/verify.ts';
-import { openBackedUpServer } from '../../test/support/backed-up-server.ts';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../test/support/backup/backed-up-server.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 
 const BATCH = 1_000;
 const rows = Number(process.argv[2] ?? 1_000_000);

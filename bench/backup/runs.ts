@@ -9,8 +9,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { JOB_NODE_ARGS } from '../../lib/api/src/backup/index.ts';
 import { withPrivateServer } from '../../lib/mysql/src/server/index.ts';
-import { backupJobsOf } from '../../test/support/backup-job.ts';
-import { NEVER } from '../../test/support/mysqld-sandbox.ts';
+import { backupJobsOf } from '../../test/support/backup/backup-job.ts';
+import { NEVER } from '../../test/support/mysql/mysqld-sandbox.ts';
 
 const USAGE = ['--import', join(import.meta.dirname, 'peak-memory.ts')];
 const USE = { what: 'benchmark', deadlineMs: 3_600_000, signal: NEVER };

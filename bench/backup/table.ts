@@ -11,8 +11,8 @@ import { parseArgs } from 'node:util';
 import { bundleProgram } from '../../lib/binaries/src/bundle/bundle.ts';
 import { STAGING } from '../../lib/transfer/src/tables/staging.ts';
 import { compile } from '../../test/chaos/compile.ts';
-import { type BareServer, startBareServer } from '../../test/support/bare-server.ts';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
+import { type BareServer, startBareServer } from '../../test/support/mysql/bare-server.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 import { print } from './runs.ts';
 
 const { values } = parseArgs({

@@ -2,19 +2,19 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { DumpSession } from '../../agent/src/features/change-data-capture/dump-session.ts';
 import { binlogAccount } from '../../agent/src/features/change-data-capture/binlog-account.ts';
+import { DumpSession } from '../../agent/src/features/change-data-capture/dump-session.ts';
 import { EMPTY_GTIDS, parseGtidSet } from '../../lib/api/src/gtid.ts';
-import { agentPassword } from '../../test/support/agent-login.ts';
 import {
   binlogUser,
   untilBinlogEndpointListens,
   upWithBinlogEndpoint,
-} from '../../test/support/binlog-cluster.ts';
-import { consume } from '../../test/support/binlog-consumer.ts';
-import mysql from '../../test/support/mysql2.ts';
-import { NEVER } from '../../test/support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+} from '../../test/support/binlog/binlog-cluster.ts';
+import { consume } from '../../test/support/binlog/binlog-consumer.ts';
+import { agentPassword } from '../../test/support/cluster/agent-login.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
+import { NEVER } from '../../test/support/mysql/mysqld-sandbox.ts';
 import { prepare, run } from '../load/sysbench.ts';
 
 const { values } = parseArgs({

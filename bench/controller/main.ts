@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { create, put } from '../../lib/kube/test/support/direct.ts';
 import { FakeApiServer } from '../../lib/kube/test/support/fake-api-server.ts';
-import { bundleTo } from '../../test/support/bundle-to.ts';
+import { bundleTo } from '../../test/support/install/bundle-to.ts';
 import type { FromSubject } from './subject.ts';
 import { makeFleet } from './synthetic.ts';
 

@@ -18,7 +18,7 @@ import * as resources from '../../lib/kube/src/resources.ts';
 import { clientOf } from '../../local-runtime/src/control-plane/connection.ts';
 import { installDefinitions } from '../../local-runtime/src/control-plane/definitions.ts';
 import { startControlPlane } from '../../local-runtime/src/kube/control-plane.ts';
-import { bundleTo } from '../../test/support/bundle-to.ts';
+import { bundleTo } from '../../test/support/install/bundle-to.ts';
 import { cpusBetween, cpuTimes } from './cpu-times.ts';
 import { createCluster } from './features.ts';
 import { SyntheticNodes } from './synthetic-nodes.ts';

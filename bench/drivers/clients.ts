@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PoolConnection } from 'mysql2/promise';
-import mysql from '../../test/support/mysql2.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
 
 export interface Client {
   readonly id: number;

@@ -5,10 +5,10 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kubectlOf } from '../../test/support/demo-kubectl.ts';
-import mysql, { type RowDataPacket } from '../../test/support/mysql2.ts';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import { kubectlOf } from '../../test/support/cluster/demo-kubectl.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
+import mysql, { type RowDataPacket } from '../../test/support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 import { build, type Client, DRIVERS } from './clients.ts';
 import { startService } from './service.ts';
 

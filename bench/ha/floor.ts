@@ -15,7 +15,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../test/support/mysqld-sandbox.ts';
+} from '../../test/support/mysql/mysqld-sandbox.ts';
 
 const PROBE_MS = 10;
 const CLIENTS = 4;

@@ -1,6 +1,6 @@
 /** A client that repeats one statement, and records when each succeeded. */
-import { connectMysql } from '../../test/support/profile.ts';
-import { type Login, SteadyWriter } from '../../test/support/steady-writer.ts';
+import { connectMysql } from '../../test/support/cluster/profile.ts';
+import { type Login, SteadyWriter } from '../../test/support/workloads/steady-writer.ts';
 
 /** A longer pause after the first success shows that the outage has not ended. */
 const STALL_MS = 1_000;

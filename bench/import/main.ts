@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
-import { CLI, finish, openSingleServer } from '../../test/support/single-server.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
+import { CLI, finish, openSingleServer } from '../../test/support/mysql/single-server.ts';
 import { writeDump } from './dump-file.ts';
 
 const TARGET_SHARE = 0.8;

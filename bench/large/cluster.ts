@@ -17,11 +17,11 @@ import { MysqlConnection } from '@radondb/mysql/checker';
 import { type LogRecord, parseAgentLog } from '../../test/chaos/agent-log.ts';
 import { processesOf } from '../../test/chaos/process-check.ts';
 import { runCommand } from '../../test/chaos/run-command.ts';
-import { agentPassword } from '../../test/support/agent-login.ts';
-import { Profile } from '../../test/support/profile.ts';
-import type { Status } from '../../test/support/radondb-command.ts';
-import type { Login } from '../../test/support/steady-writer.ts';
+import { agentPassword } from '../../test/support/cluster/agent-login.ts';
+import { Profile } from '../../test/support/cluster/profile.ts';
+import type { Status } from '../../test/support/cluster/radondb-command.ts';
 import { eventually } from '../../test/support/wait.ts';
+import type { Login } from '../../test/support/workloads/steady-writer.ts';
 import { Disk, run } from './disk.ts';
 
 export const MEMBERS = ['demo-0', 'demo-1', 'demo-2'];

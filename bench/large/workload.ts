@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import mysql, { type Connection } from '../../test/support/mysql2.ts';
-import { SteadyWriter } from '../../test/support/steady-writer.ts';
+import mysql, { type Connection } from '../../test/support/mysql/mysql2.ts';
+import { SteadyWriter } from '../../test/support/workloads/steady-writer.ts';
 import { type Cluster, MEMBERS } from './cluster.ts';
 import { megabytes, say } from './output.ts';
 

@@ -1,7 +1,7 @@
 /** A client that inserts numbered rows, and remembers which were acknowledged, and when. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
-import mysql from '../../test/support/mysql2.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
 import { query } from './subjects.ts';
 import type { Login } from './sysbench.ts';
 

@@ -1,6 +1,6 @@
 /** Kills the primary under load, and measures the outage at a client. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../../test/support/mysqld-sandbox.ts';
+import { eventually } from '../../test/support/mysql/mysqld-sandbox.ts';
 import type { CheckedWriter } from './checked-writer.ts';
 import type { Group } from './group.ts';
 import { type Product, signalAll, waitUntilApplied } from './subjects.ts';

@@ -3,9 +3,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BareServer, startBareServer } from '../../test/support/bare-server.ts';
-import { eventually, findRealMysqld, makeCertificates } from '../../test/support/mysqld-sandbox.ts';
-import { Profile } from '../../test/support/profile.ts';
+import { Profile } from '../../test/support/cluster/profile.ts';
+import { type BareServer, startBareServer } from '../../test/support/mysql/bare-server.ts';
+import {
+  eventually,
+  findRealMysqld,
+  makeCertificates,
+} from '../../test/support/mysql/mysqld-sandbox.ts';
 import { type CleanUps, cpuMsOf, DATABASE, READY_MS, type Subject, signalAll } from './subjects.ts';
 import type { Login } from './sysbench.ts';
 

@@ -6,10 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { EMPTY_PERIOD, statementOf } from '@radondb/api/history';
 import { HistoryFiles } from '../../agent/src/features/history/files.ts';
-import { kubectlOf } from '../../test/support/demo-kubectl.ts';
+import { kubectlOf } from '../../test/support/cluster/demo-kubectl.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
 import { scrape } from '../../test/support/monitoring/exposition.ts';
-import mysql from '../../test/support/mysql2.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
 import { type CleanUps, cpuMsOf, REPOSITORY, runAndCleanUp } from './subjects.ts';
 import { prepare, run } from './sysbench.ts';
 

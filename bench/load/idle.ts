@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { processesOf } from '../../test/chaos/process-check.ts';
 import { LAST_RELEASE, releasedRoot } from '../../test/compatibility/released.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
 import { type CleanUps, cpuMsOf, REPOSITORY, runAndCleanUp, signalAll } from './subjects.ts';
 
 const { values } = parseArgs({

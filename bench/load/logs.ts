@@ -5,9 +5,9 @@ import { cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { kubectlOf } from '../../test/support/demo-kubectl.ts';
-import { applySpec } from '../../test/support/find-in-logs.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import { kubectlOf } from '../../test/support/cluster/demo-kubectl.ts';
+import { applySpec } from '../../test/support/cluster/find-in-logs.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
 import { query, REPOSITORY } from './subjects.ts';
 import { prepare, run } from './sysbench.ts';
 

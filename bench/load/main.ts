@@ -4,7 +4,7 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Profile } from '../../test/support/profile.ts';
+import { Profile } from '../../test/support/cluster/profile.ts';
 import { CheckedWriter } from './checked-writer.ts';
 import { measureFailover } from './failover.ts';
 import {

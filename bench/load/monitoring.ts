@@ -4,9 +4,9 @@ import { writeFile } from 'node:fs/promises';
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
 import { scrape } from '../../test/support/monitoring/exposition.ts';
-import mysql from '../../test/support/mysql2.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
 import { cpuMsOf, REPOSITORY } from './subjects.ts';
 import { type Login, prepare, run } from './sysbench.ts';
 

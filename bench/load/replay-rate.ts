@@ -11,7 +11,11 @@ import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { readPlan, withRestoredData } from '@radondb/backup/restore';
 import { VolumeStore } from '../../lib/backup/src/store/volume-store.ts';
 import { radondbProgram } from '../../test/chaos/local-cluster.ts';
-import { findRealMysqld, NEVER, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
+import {
+  findRealMysqld,
+  NEVER,
+  openMysqldSandbox,
+} from '../../test/support/mysql/mysqld-sandbox.ts';
 import {
   type CleanUps,
   cpuMsOf,

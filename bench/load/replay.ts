@@ -6,8 +6,8 @@ import { readPlan, replaySpans, withRestoredData } from '@radondb/backup/restore
 import { readLogIndex } from '@radondb/mysql/binlog';
 import type { Session } from '@radondb/mysql/client';
 
-import { openBackedUpServer } from '../../test/support/backed-up-server.ts';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../test/support/backup/backed-up-server.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 
 const PAIRS = 5;
 const TRANSACTIONS = 2_000;

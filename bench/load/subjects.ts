@@ -11,9 +11,9 @@ import { Document, parse } from 'yaml';
 import { runCli } from '../../cli/test/run-cli.ts';
 import { LocalCluster, radondbProgram } from '../../test/chaos/local-cluster.ts';
 import { processesOf } from '../../test/chaos/process-check.ts';
-import mysql from '../../test/support/mysql2.ts';
-import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
-import { Profile } from '../../test/support/profile.ts';
+import { Profile } from '../../test/support/cluster/profile.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
+import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysql/mysqld-sandbox.ts';
 import type { Login } from './sysbench.ts';
 
 export const REPOSITORY = resolve(import.meta.dirname, '../..');

@@ -4,7 +4,7 @@ import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import mysql from '../../test/support/mysql2.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
 
 export interface Login {
   readonly host: string;

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { compareServers } from '../../lib/mysql/src/rows/index.ts';
-import { LIKE_A_MEMBER, startBareServer } from '../../test/support/bare-server.ts';
-import { findRealMysqld, NEVER } from '../../test/support/mysqld-sandbox.ts';
+import { LIKE_A_MEMBER, startBareServer } from '../../test/support/mysql/bare-server.ts';
+import { findRealMysqld, NEVER } from '../../test/support/mysql/mysqld-sandbox.ts';
 
 const { values } = parseArgs({
   options: {

@@ -4,8 +4,8 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { LIKE_A_MEMBER, startBareServer } from '../../test/support/bare-server.ts';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
+import { LIKE_A_MEMBER, startBareServer } from '../../test/support/mysql/bare-server.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 
 const { values } = parseArgs({
   options: {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { loadavg } from 'node:os';
 import { parseArgs, promisify } from 'node:util';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
-import { connectMysql } from '../../test/support/profile.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import { connectMysql } from '../../test/support/cluster/profile.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 
 const { values } = parseArgs({
   options: { pairs: { type: 'string', default: '5' }, tables: { type: 'string', default: '1000' } },

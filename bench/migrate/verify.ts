@@ -4,8 +4,8 @@ import { parseArgs } from 'node:util';
 import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
 import { verifyAccount } from '../../agent/src/ha/mysqld/accounts/verify-account.ts';
 import { startWorker } from '../../agent/src/workers/start-worker.ts';
-import { agentPassword } from '../../test/support/agent-login.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import { agentPassword } from '../../test/support/cluster/agent-login.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
 import { prepare, run } from '../load/sysbench.ts';
 
 const { values } = parseArgs({

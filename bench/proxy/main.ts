@@ -6,7 +6,7 @@ import { dirname, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { parseArgs } from 'node:util';
 import { basicLogin, logIn, quit } from '../../lib/proxy/src/protocol/index.ts';
-import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
+import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysql/mysqld-sandbox.ts';
 import {
   type Clients,
   connectAll,

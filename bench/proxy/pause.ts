@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import mysql, { type Connection, type RowDataPacket } from '../../test/support/mysql2.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
+import mysql, { type Connection, type RowDataPacket } from '../../test/support/mysql/mysql2.ts';
 import { median } from '../../test/support/proxy/load.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
 
 interface Case {
   readonly name: string;

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
-import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';
+import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 import { median, ROWS } from '../../test/support/proxy/load.ts';
 import { LIMITED, ProxiedPair } from '../../test/support/proxy/pair.ts';
 import { PROXY_FLAGS } from './processes.ts';

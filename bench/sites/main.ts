@@ -2,14 +2,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
-import { linkedSites, serveTunnels, WRITER } from '../../test/support/linked-sites.ts';
 import {
   eventually,
   findRealMysqld,
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../test/support/mysqld-sandbox.ts';
+} from '../../test/support/mysql/mysqld-sandbox.ts';
+import { linkedSites, serveTunnels, WRITER } from '../../test/support/sites/linked-sites.ts';
 import { WideArea } from './wide-area.ts';
 
 type ReplicationSource = SandboxMember['source'];

@@ -6,8 +6,8 @@ import { parseArgs } from 'node:util';
 import { constants, zstdCompressSync } from 'node:zlib';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import { LAST_RELEASE, releasedRoot } from '../../test/compatibility/released.ts';
-import { connect, firstMember } from '../../test/support/site-user.ts';
-import { TwoSites } from '../../test/support/two-sites.ts';
+import { connect, firstMember } from '../../test/support/sites/site-user.ts';
+import { TwoSites } from '../../test/support/sites/two-sites.ts';
 import { eventually } from '../../test/support/wait.ts';
 
 type Sample = Record<string, number>;

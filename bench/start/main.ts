@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Installation, ROOT } from '../../test/support/installed-package.ts';
+import { Installation, ROOT } from '../../test/support/install/installed-package.ts';
 
 const PAIRS = 5;
 const CLUSTER = `apiVersion: radondb.com/v1

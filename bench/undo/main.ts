@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import { runRelease } from '../../test/support/bad-release.ts';
-import { connectMysql } from '../../test/support/profile.ts';
-import { DemoCluster } from '../../test/support/radondb-command.ts';
+import { runRelease } from '../../test/support/backup/bad-release.ts';
+import { connectMysql } from '../../test/support/cluster/profile.ts';
+import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
 
 const { values } = parseArgs({
   options: {

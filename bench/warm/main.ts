@@ -4,8 +4,11 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import mysql from '../../test/support/mysql2.ts';
-import { createFilled, startSlowReadCluster } from '../../test/support/slow-read-cluster.ts';
+import {
+  createFilled,
+  startSlowReadCluster,
+} from '../../test/support/cluster/slow-read-cluster.ts';
+import mysql from '../../test/support/mysql/mysql2.ts';
 
 const TABLES = 6;
 const CLIENTS = 8;

@@ -12,7 +12,7 @@ import {
   DEFAULT_CERTIFICATE_TIMES,
   SECRET_KEYS,
 } from '../../lib/kube/src/webhook-certificates/index.ts';
-import { bundleTo } from '../../test/support/bundle-to.ts';
+import { bundleTo } from '../../test/support/install/bundle-to.ts';
 import { type LoadResult, loadAtFullSpeed, loadAtRate, type Target } from './load.ts';
 
 const WEBHOOK = fileURLToPath(new URL('../../webhook/src/main.ts', import.meta.url));

@@ -4,7 +4,7 @@ import { renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { restoreCommand } from '@radondb/api';
-import { firstCommand, paste } from '../../test/support/printed-command.ts';
+import { firstCommand, paste } from '../../test/support/cluster/printed-command.ts';
 import { fakeApi, refusal } from './fake-api.ts';
 import { runCli } from './run-cli.ts';
 

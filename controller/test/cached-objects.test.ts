@@ -6,8 +6,8 @@ import * as resources from '@radondb/kube/resources';
 import { cachedPart } from '../src/cached-objects.ts';
 import { observe } from '../src/kinds/cluster/observe.ts';
 import { planMysqlCluster } from '../src/kinds/cluster/plan.ts';
-import { converge, reconcileOnce } from './mysql-cluster/reconcile-once.ts';
-import { at, OPERATOR, World } from './mysql-cluster/world.ts';
+import { converge, reconcileOnce } from './kinds/cluster/support/reconcile-once.ts';
+import { at, OPERATOR, World } from './kinds/cluster/support/world.ts';
 
 type Part = (object: KubeObject, resource: Resource) => unknown;
 

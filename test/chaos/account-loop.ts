@@ -1,8 +1,8 @@
 /** An administrator that creates and drops accounts. Each of its commits blocks all logins. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MysqlConnection, type Row } from '@radondb/mysql/checker';
-import { declaredObjects } from '../support/declared-objects.ts';
-import type { DemoCluster } from '../support/radondb-command.ts';
+import { declaredObjects } from '../support/cluster/declared-objects.ts';
+import type { DemoCluster } from '../support/cluster/radondb-command.ts';
 import { waiting } from '../support/wait.ts';
 import type { Credentials } from './mysql-database.ts';
 import { nowMs } from './wait.ts';

@@ -11,7 +11,7 @@ import { listBackups, listTimelines } from '../../lib/backup/src/backups/catalog
 import { VolumeStore } from '../../lib/backup/src/store/volume-store.ts';
 import { seededRandom } from '../checker/random.ts';
 import { violations } from '../checker/verdict.ts';
-import { eventually, NEVER } from '../support/mysqld-sandbox.ts';
+import { eventually, NEVER } from '../support/mysql/mysqld-sandbox.ts';
 import { PACE, PROCESS_FAULTS, planFaults } from './fault-plan.ts';
 import { LocalCluster, radondbProgram } from './local-cluster.ts';
 import { writeManifest } from './manifest.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FailoverRecord } from '@radondb/api';
 import { type BoxClient, boxLayout, connectBox } from '@radondb/local-runtime';
-import { Profile, type ProfileOptions } from '../support/profile.ts';
+import { Profile, type ProfileOptions } from '../support/cluster/profile.ts';
 import { parseAgentLog } from './agent-log.ts';
 import { parseStatus } from './cluster-status.ts';
 import { waysBetween } from './inject-network.ts';

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Document, parse } from 'yaml';
-import { Profile, type ProfileOptions } from '../support/profile.ts';
+import { Profile, type ProfileOptions } from '../support/cluster/profile.ts';
 
 /** The sample cluster with that many members and the profile's settings. Returns the manifest's path. */
 export async function writeManifest(

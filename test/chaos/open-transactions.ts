@@ -1,6 +1,6 @@
 /** Sessions that are each in the middle of a transaction when an outage begins. */
 import type mysql from 'mysql2/promise';
-import { connectMysql } from '../support/profile.ts';
+import { connectMysql } from '../support/cluster/profile.ts';
 
 export interface Login {
   readonly host: string;

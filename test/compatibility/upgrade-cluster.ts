@@ -15,10 +15,10 @@ import { parse, parseAllDocuments } from 'yaml';
 import { takeFreePort } from '../../local-runtime/src/ports/free-port.ts';
 import { type Programs, preparePrograms } from '../../local-runtime/src/programs.ts';
 import { apiCall } from '../integration/controller/api-call.ts';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { connectMysql } from '../support/profile.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
-import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
+import { connectMysql } from '../support/cluster/profile.ts';
+import { DemoCluster } from '../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../support/mysql/mysqld-sandbox.ts';
+import { type Login, type SteadyWriter, steadyWriter } from '../support/workloads/steady-writer.ts';
 import {
   CURRENT_ROOT,
   FIFTH_RELEASE,

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { previousVersion } from '../nodes/images.ts';
 import { importPrevious, ok } from '../nodes/operator.ts';
-import { createConnection } from '../support/mysql2.ts';
+import { createConnection } from '../support/mysql/mysql2.ts';
 import { Application, startArgoCd } from './gitops/argo-cd.ts';
 import { apply, ROOT, sourceOf } from './gitops/tool.ts';
 import { type ProductionSample, runOnNodes, say, until } from './production-sample.ts';

@@ -1,4 +1,4 @@
-/** The disaster of support/disaster.ts in real pods, with MinIO. Run by long/restore/cluster/disaster.test.ts. */
+/** The disaster of support/backup/disaster.ts in real pods, with MinIO. Run by long/restore/cluster/disaster.test.ts. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -10,9 +10,9 @@ import { installOperator, ok } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { HOST_ADDRESS } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
-import { surviveDisaster } from '../support/disaster.ts';
-import { startMinio } from '../support/minio.ts';
-import { CLI } from '../support/single-server.ts';
+import { surviveDisaster } from '../support/backup/disaster.ts';
+import { startMinio } from '../support/backup/minio.ts';
+import { CLI } from '../support/mysql/single-server.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 
 const say = (text) =>

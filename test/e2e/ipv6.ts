@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { connect, isIPv6 } from 'node:net';
 import { CLUSTER_DOMAIN, IS_IPV6 } from '../nodes/places.ts';
-import { createConnection } from '../support/mysql2.ts';
-import { SteadyWriter } from '../support/steady-writer.ts';
+import { createConnection } from '../support/mysql/mysql2.ts';
+import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { runOnNodes, say, until } from './production-sample.ts';
 
 assert.ok(IS_IPV6, 'Set RADONDB_NODES_IPV6=1');

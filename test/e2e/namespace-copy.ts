@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import type { NodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
 import { ok } from '../nodes/operator.ts';
-import type { Minio } from '../support/minio.ts';
+import type { Minio } from '../support/backup/minio.ts';
 import type { DeployedCluster } from './deployed-cluster.ts';
 import { apply, guide } from './gitops/tool.ts';
 import { startVelero } from './gitops/velero.ts';

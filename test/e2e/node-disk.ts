@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { spaceOf } from '@radondb/runtime/files';
 import { scrape } from '../support/monitoring/exposition.ts';
-import { createConnection } from '../support/mysql2.ts';
-import { SteadyWriter } from '../support/steady-writer.ts';
+import { createConnection } from '../support/mysql/mysql2.ts';
+import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { runOnNodes, say, until } from './production-sample.ts';
 
 /** The kubelet checks its thresholds every 10 s. */

@@ -1,8 +1,8 @@
 /** A cluster with the default image of the last release takes the current one, under writes. */
 import assert from 'node:assert/strict';
 import { MYSQL_IMAGE, RELEASED_MYSQL_IMAGES, updatedMysqlImage } from '../nodes/images.ts';
-import { createConnection } from '../support/mysql2.ts';
-import { SteadyWriter } from '../support/steady-writer.ts';
+import { createConnection } from '../support/mysql/mysql2.ts';
+import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { runOnNodes, say, until } from './production-sample.ts';
 
 const VERSION = MYSQL_IMAGE.split(':')[1];

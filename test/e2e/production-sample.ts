@@ -13,10 +13,10 @@ import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { CLUSTER_DOMAIN, HOST_ADDRESS, IS_IPV6 } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
 import { saveWitness } from '../nodes/witness.ts';
-import { type Minio, startMinio } from '../support/minio.ts';
-import { createConnection } from '../support/mysql2.ts';
-import { SteadyWriter } from '../support/steady-writer.ts';
+import { type Minio, startMinio } from '../support/backup/minio.ts';
+import { createConnection } from '../support/mysql/mysql2.ts';
 import { eventually } from '../support/wait.ts';
+import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 
 const SAMPLE = new URL('../../manifests/samples/production.yaml', import.meta.url);

@@ -13,7 +13,7 @@ import { installOperator, ok } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { HOST_ADDRESS } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
-import { startMinio } from '../support/minio.ts';
+import { startMinio } from '../support/backup/minio.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { processesOf } from './pod-processes.ts';
 

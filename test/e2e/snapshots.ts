@@ -12,7 +12,7 @@ import { findPrograms } from '../nodes/programs.ts';
 import { installSnapshotApi, SNAPSHOT_CLASS } from '../nodes/snapshotter.ts';
 import { TMPFS, withTmpfsVolumes } from '../nodes/tmpfs-volumes.ts';
 import { saveWitness } from '../nodes/witness.ts';
-import { startMinio } from '../support/minio.ts';
+import { startMinio } from '../support/backup/minio.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 
 const say = (text) =>

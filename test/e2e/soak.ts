@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { createConnection } from '../support/mysql2.ts';
-import { SteadyWriter } from '../support/steady-writer.ts';
+import { createConnection } from '../support/mysql/mysql2.ts';
+import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { runOnNodes, say } from './production-sample.ts';
 import { trends, usageOfPod } from './resource-usage.ts';
 

@@ -19,11 +19,11 @@ import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { HOST_ADDRESS } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
 import { saveWitness } from '../nodes/witness.ts';
-import { startMinio } from '../support/minio.ts';
-import { createConnection } from '../support/mysql2.ts';
-import { BULK } from '../support/second-store.ts';
-import { SteadyWriter } from '../support/steady-writer.ts';
+import { startMinio } from '../support/backup/minio.ts';
+import { BULK } from '../support/backup/second-store.ts';
+import { createConnection } from '../support/mysql/mysql2.ts';
 import { eventually } from '../support/wait.ts';
+import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { processesOf } from './pod-processes.ts';
 

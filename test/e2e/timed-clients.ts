@@ -1,7 +1,7 @@
 /** Clients that insert rows through a Service, and record how long a fault keeps them waiting. */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ConnectionOptions, createConnection } from '../support/mysql2.ts';
+import { type ConnectionOptions, createConnection } from '../support/mysql/mysql2.ts';
 import { eventually } from '../support/wait.ts';
 
 /** Zero means no timeout. */

@@ -10,7 +10,7 @@ import { after, test } from 'node:test';
 import { openStore } from '@radondb/backup/store';
 import { aFolder, collect, inChunks } from '../../lib/backup/test/backups/chunks.ts';
 import { testStoreContract } from '../../lib/backup/test/backups/store-contract.ts';
-import { startMinio, withoutMinio } from '../support/minio.ts';
+import { startMinio, withoutMinio } from '../support/backup/minio.ts';
 
 const MIB = 1024 ** 2;
 const options = { skip: withoutMinio };

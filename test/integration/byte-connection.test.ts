@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { ByteConnection } from '@radondb/mysql/client';
-import { startBareServer } from '../support/bare-server.ts';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { startBareServer } from '../support/mysql/bare-server.ts';
+import { findRealMysqld } from '../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

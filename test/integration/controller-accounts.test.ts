@@ -7,14 +7,14 @@ import type { RowDataPacket } from 'mysql2/promise';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
-import mysql, { type Connection } from '../support/mysql2.ts';
+import mysql, { type Connection } from '../support/mysql/mysql2.ts';
 import {
   findRealMysqld,
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
 import { waiting } from '../support/wait.ts';
 import { type ControllerProcess, startController } from './controller/controller-process.ts';
 import { FakeNodes } from './controller/fake-nodes.ts';

@@ -9,7 +9,7 @@ import { parseAllDocuments } from 'yaml';
 import { firstMembers, modelOf } from '../../controller/src/kinds/cluster/resources/model-of.ts';
 import { desiredObjects } from '../../controller/src/kinds/cluster/resources/objects.ts';
 import { tableRestoreAccess } from '../../controller/src/kinds/cluster/resources/table-restore.ts';
-import { aModel } from '../../controller/test/desired/a-model.ts';
+import { aModel } from '../../controller/test/kinds/cluster/resources/a-model.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';

@@ -8,7 +8,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
 
 const SCHEMA_DENIED = 1044;
 const ACCESS_DENIED = 1045;

@@ -3,14 +3,19 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { before, describe, it } from 'node:test';
 import { Accounts } from '@radondb/mysql/accounts';
-import { accountsOnServers, aGrant, anAccount, skip } from '../support/accounts-on-servers.ts';
-import mysql from '../support/mysql2.ts';
+import {
+  accountsOnServers,
+  aGrant,
+  anAccount,
+  skip,
+} from '../support/mysql/accounts-on-servers.ts';
+import mysql from '../support/mysql/mysql2.ts';
 import {
   eventually,
   type MysqldSandbox,
   NEVER,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
 
 describe('logging in to declared accounts on a real server', { skip }, () => {
   let nowMs = 1_000_000;

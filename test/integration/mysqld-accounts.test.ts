@@ -7,9 +7,9 @@ import {
   anAccount,
   OWNER,
   skip,
-} from '../support/accounts-on-servers.ts';
-import mysql, { type Connection } from '../support/mysql2.ts';
-import { NEVER, type SandboxMember } from '../support/mysqld-sandbox.ts';
+} from '../support/mysql/accounts-on-servers.ts';
+import mysql, { type Connection } from '../support/mysql/mysql2.ts';
+import { NEVER, type SandboxMember } from '../support/mysql/mysqld-sandbox.ts';
 
 describe('accounts and schemas on a real server', { skip }, () => {
   const { servers, apply, settle, query, grantsFor, usersNamed } = accountsOnServers();

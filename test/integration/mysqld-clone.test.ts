@@ -14,7 +14,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const NOTHING = async (): Promise<void> => {};

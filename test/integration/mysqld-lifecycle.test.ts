@@ -7,15 +7,15 @@ import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { isEmptyGtids, parseGtidSet } from '@radondb/api';
 import { MYSQLD_NICENESS } from '@radondb/mysql/server';
+import { RelayWriteback } from '../../agent/src/ha/mysqld/files/relay-writeback.ts';
+import { StartMarker } from '../../agent/src/ha/mysqld/files/start-marker.ts';
 import {
   createMysqldServer,
   MysqldStartError,
   MysqldStateError,
 } from '../../agent/src/ha/mysqld/index.ts';
 import { BASE_FILE, mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
-import { RelayWriteback } from '../../agent/src/ha/mysqld/files/relay-writeback.ts';
-import { StartMarker } from '../../agent/src/ha/mysqld/files/start-marker.ts';
-import { DISCONNECTED } from '../support/disconnected.ts';
+import { DISCONNECTED } from '../support/mysql/disconnected.ts';
 import {
   eventually,
   findRealMysqld,
@@ -23,8 +23,8 @@ import {
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
-} from '../support/mysqld-sandbox.ts';
-import { adminOf, answerOf } from '../support/statement.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf } from '../support/mysql/statement.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -11,10 +11,11 @@ import {
   exporterAccount,
   writeExporterOptions,
 } from '../../agent/src/config/exporter-account.ts';
-import { ServerMetrics } from '../../agent/src/metrics/server-metrics.ts';
 import { createMysqldServer } from '../../agent/src/ha/mysqld/index.ts';
 import type { ControlledMysqld } from '../../agent/src/ha/ports.ts';
+import { ServerMetrics } from '../../agent/src/metrics/server-metrics.ts';
 import { withExporter } from '../../controller/src/kinds/cluster/resources/exporter.ts';
+import { freePorts } from '../support/machine/ports.ts';
 import { parseExposition, scrape } from '../support/monitoring/exposition.ts';
 import { skipWithout, startServer } from '../support/monitoring/programs.ts';
 import {
@@ -25,8 +26,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
-import { freePorts } from '../support/ports.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
 
 /** Set it to try another version than Debian's. */
 const EXPORTER = process.env['RADONDB_MYSQLD_EXPORTER'] ?? 'prometheus-mysqld-exporter';

@@ -12,7 +12,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import type { Connection } from 'mysql2/promise';
-import { cutTransaction } from '../support/cut-transaction.ts';
+import { cutTransaction } from '../support/faults/cut-transaction.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -21,8 +21,8 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
-import { adminOf } from '../support/statement.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
+import { adminOf } from '../support/mysql/statement.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
@@ -402,7 +402,7 @@ async function binlogBytesRead(sandbox: MysqldSandbox, member: SandboxMember): P
 
 /** A second way in as the agent, over the admin port. */
 async function observer(sandbox: MysqldSandbox, member: SandboxMember): Promise<Connection> {
-  const { default: mysql } = await import('../support/mysql2.ts');
+  const { default: mysql } = await import('../support/mysql/mysql2.ts');
   const { user, password } = sandbox.credentials.agent;
   return await mysql.createConnection({ ...member.config.listen.admin, user, password });
 }

@@ -12,7 +12,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -8,8 +8,8 @@ import { TlsReloader } from '../../agent/src/ha/settings/tls-reloader.ts';
 import { checkServerCertificate } from '../../controller/src/certificates/server-certificate.ts';
 import { TlsFiles } from '../../lib/agent-client/src/tls-files.ts';
 import { corporateCertificate, plainCertificate } from '../support/corporate-ca.ts';
-import mysql from '../support/mysql2.ts';
-import { findRealMysqld, NEVER, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
+import mysql from '../support/mysql/mysql2.ts';
+import { findRealMysqld, NEVER, openMysqldSandbox } from '../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

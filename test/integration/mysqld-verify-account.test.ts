@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { compareServers } from '@radondb/mysql/rows';
-import { verifyAccount } from '../../agent/src/ha/mysqld/accounts/verify-account.ts';
 import { GainedKeys } from '../../agent/src/features/verify/gained-keys.ts';
+import { verifyAccount } from '../../agent/src/ha/mysqld/accounts/verify-account.ts';
 import { startWorker } from '../../agent/src/workers/start-worker.ts';
-import { DEADLINE_MS, findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';
-import { openSingleServer } from '../support/single-server.ts';
+import { DEADLINE_MS, findRealMysqld, NEVER } from '../support/mysql/mysqld-sandbox.ts';
+import { openSingleServer } from '../support/mysql/single-server.ts';
 
 const mysqld = await findRealMysqld();
 

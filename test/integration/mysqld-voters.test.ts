@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids } from '@radondb/api';
 import type { ReplicaAccount } from '../../agent/src/ha/ports.ts';
-import { DISCONNECTED } from '../support/disconnected.ts';
-import mysql from '../support/mysql2.ts';
+import { slowLogin } from '../support/faults/slow-login.ts';
+import { DISCONNECTED } from '../support/mysql/disconnected.ts';
+import mysql from '../support/mysql/mysql2.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -12,8 +13,7 @@ import {
   type MysqldSandbox,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
-import { slowLogin } from '../support/slow-login.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
-import { DISCONNECTED } from '../support/disconnected.ts';
-import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { DISCONNECTED } from '../support/mysql/disconnected.ts';
+import { eventually, findRealMysqld } from '../support/mysql/mysqld-sandbox.ts';
 import { ask, LIMITED, ProxiedPair } from '../support/proxy/pair.ts';
 
 const found = await findRealMysqld();

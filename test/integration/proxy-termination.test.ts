@@ -20,7 +20,7 @@ import {
   send,
   succeeded,
 } from '@radondb/proxy/protocol';
-import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { eventually, findRealMysqld } from '../support/mysql/mysqld-sandbox.ts';
 import { ask, LIMITED, ProxiedPair } from '../support/proxy/pair.ts';
 
 const found = await findRealMysqld();

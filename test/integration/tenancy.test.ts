@@ -8,7 +8,7 @@ import { apiServerLookUp } from '../../webhook/src/look-up/api-server-look-up.ts
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
-import { eventually } from '../support/mysqld-sandbox.ts';
+import { eventually } from '../support/mysql/mysqld-sandbox.ts';
 import {
   mustSucceed,
   type RegisteredWebhook,

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
-import { bindingCommand, writeKustomization } from '../support/namespace-list.ts';
+import { bindingCommand, writeKustomization } from '../support/install/namespace-list.ts';
 import type { NodeCluster } from './cluster.ts';
 import type { PreviousVersion } from './images.ts';
 

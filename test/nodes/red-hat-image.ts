@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 import { findMysqlSeries, howToInstall, runCommand } from '@radondb/binaries';
 import { installFromConda } from '../../lib/binaries/src/conda.ts';
-import { cached } from '../support/cached-programs.ts';
+import { cached } from '../support/machine/cached-programs.ts';
 import { layoutArchive } from './layout-archive.ts';
 
 export const RED_HAT_IMAGE = join(import.meta.dirname, '../../.build/nodes/mysql-8.4-red-hat.tar');

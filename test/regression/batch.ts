@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LOCAL_STORE } from '@radondb/api';
-import { agentPassword } from '../support/agent-login.ts';
-import { declaredObjects } from '../support/declared-objects.ts';
-import { addressOf, clusterOf, MigrationDemo } from '../support/migration-demo.ts';
-import { connectMysql } from '../support/profile.ts';
+import { agentPassword } from '../support/cluster/agent-login.ts';
+import { declaredObjects } from '../support/cluster/declared-objects.ts';
+import { connectMysql } from '../support/cluster/profile.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../support/migration/migration-demo.ts';
 import { type Contents, type Login, readContents } from './contents.ts';
 
 export const ADMINISTRATOR = { user: 'regression', password: 'Regression-1' };

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { wayBack } from '../chaos/way-back.ts';
-import { connectMysql } from '../support/profile.ts';
+import { connectMysql } from '../support/cluster/profile.ts';
 import type { Batch } from './batch.ts';
 
 const WAITING = `SELECT 1 FROM performance_schema.threads

@@ -13,10 +13,10 @@ import { takeTurn } from '../../lib/transfer/src/tables/live.ts';
 import { Placement } from '../../lib/transfer/src/tables/placement.ts';
 import { Transfer } from '../../lib/transfer/src/tables/transfer.ts';
 import { wantedOf } from '../../lib/transfer/src/tables/wanted.ts';
-import { declaredObjects } from '../support/declared-objects.ts';
-import { clusterOf } from '../support/migration-demo.ts';
-import { NEVER } from '../support/mysqld-sandbox.ts';
-import { findArchived } from '../support/restore-demo.ts';
+import { findArchived } from '../support/backup/restore-demo.ts';
+import { declaredObjects } from '../support/cluster/declared-objects.ts';
+import { clusterOf } from '../support/migration/migration-demo.ts';
+import { NEVER } from '../support/mysql/mysqld-sandbox.ts';
 import type { Batch } from './batch.ts';
 import type { Contents } from './contents.ts';
 

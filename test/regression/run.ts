@@ -1,7 +1,7 @@
 /** Runs test files on one cluster, sends the result through the paths, and compares. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '../checker/random.ts';
-import { say } from '../support/site.ts';
+import { say } from '../support/sites/site.ts';
 import { ADMINISTRATOR, Batch } from './batch.ts';
 import { type Difference, differences } from './contents.ts';
 import { crashPrimary } from './crash.ts';

@@ -1,7 +1,7 @@
 /** The files of MySQL's regression tests, and the part of their SQL that an administrator runs. */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { debianPackages } from '../support/cached-programs.ts';
+import { debianPackages } from '../support/machine/cached-programs.ts';
 import { withoutStoppers } from './exceptions.ts';
 import { sqlOf } from './mysqltest.ts';
 

@@ -1,6 +1,6 @@
 /** Runs one test file in one session. A test drops what it creates, so some of that is kept. */
 import type { Connection, RowDataPacket } from 'mysql2/promise';
-import { connectMysql } from '../support/profile.ts';
+import { connectMysql } from '../support/cluster/profile.ts';
 import { eventually } from '../support/wait.ts';
 import type { TestFile } from './suite.ts';
 

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { restoreLayout } from '../../agent/src/ha/mysqld/files/restored-folders.ts';
 import { processesOf } from '../chaos/process-check.ts';
-import { addressOf, type Site, until } from '../support/site.ts';
+import { addressOf, type Site, until } from '../support/sites/site.ts';
 
 /** For one site of at most five voters and one reader. Memory is anonymous memory. */
 const BOUNDS = {

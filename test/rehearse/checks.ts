@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { VERIFY_ANNOTATION } from '@radondb/api/v1';
 import type { Json } from '../integration/controller/api-call.ts';
-import { addressOf, holds, PATIENCE_MS, type Site, until } from '../support/site.ts';
+import { addressOf, holds, PATIENCE_MS, type Site, until } from '../support/sites/site.ts';
 import { eventually } from '../support/wait.ts';
 import { Consumer } from './consumer.ts';
 import type { Stage } from './stage.ts';

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlConnection } from '@radondb/mysql/checker';
 import type { Random } from '../checker/random.ts';
-import { contentOf, ordinarySql } from '../support/ordinary-sql.ts';
-import { type Site, until } from '../support/site.ts';
+import { type Site, until } from '../support/sites/site.ts';
+import { contentOf, ordinarySql } from '../support/workloads/ordinary-sql.ts';
 import { Ledger } from './ledger.ts';
 
 const WRITE_PAUSE_MS = 40;

@@ -1,6 +1,6 @@
 /** What a seed rehearses. Pure. */
 import type { Random } from '../checker/random.ts';
-import type { Site } from '../support/site.ts';
+import type { Site } from '../support/sites/site.ts';
 import type { Stage } from './stage.ts';
 
 export const KINDS = ['plain', 'sites', 'mysql-upgrade', 'operator-upgrade'] as const;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { saveLogs } from '../chaos/save-logs.ts';
 import type { Random } from '../checker/random.ts';
-import { Refusal, say } from '../support/site.ts';
+import { Refusal, say } from '../support/sites/site.ts';
 import { ACTIONS } from './actions/index.ts';
 import { checkBounds, type Usage } from './bounds.ts';
 import { checkRound } from './checks.ts';

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { countGtids } from '@radondb/api';
 import { percentile } from '@radondb/mysql/checker';
 import { type Random, seededRandom } from '../checker/random.ts';
-import { findRealMysqld, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
+import { findRealMysqld, openMysqldSandbox } from '../support/mysql/mysqld-sandbox.ts';
 import { RewindPair, type Trial } from './pair.ts';
 import { KINDS } from './writer.ts';
 

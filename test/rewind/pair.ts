@@ -7,14 +7,14 @@ import { type GtidSet, gtidsOfUuid, isEmptyGtids, subtractGtids, unionGtids } fr
 import type { RowDataPacket } from 'mysql2/promise';
 import type { ControlledMysqld, RewindOutcome } from '../../agent/src/ha/ports.ts';
 import type { Random } from '../checker/random.ts';
-import mysql, { type Connection } from '../support/mysql2.ts';
+import mysql, { type Connection } from '../support/mysql/mysql2.ts';
 import {
   DEADLINE_MS,
   type MysqldSandbox,
   NEVER,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
-import { followWithPositions } from '../support/statement.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
+import { followWithPositions } from '../support/mysql/statement.ts';
 import { differences, everythingOf } from './everything.ts';
 import { SCHEMA, writeUntilCut } from './writer.ts';
 

@@ -20,19 +20,19 @@ import {
 import type { MysqlInstallation } from '@radondb/binaries';
 import { BINLOG_INDEX, scanBinlog } from '@radondb/mysql/binlog';
 import type { Connection } from 'mysql2/promise';
-import { type MysqldLayout, mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
 import { type RewindStage, rewindBinlog } from '../../agent/src/ha/mysqld/files/rewind.ts';
 import { StartMarker } from '../../agent/src/ha/mysqld/files/start-marker.ts';
+import { type MysqldLayout, mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
 import type { ControlledMysqld } from '../../agent/src/ha/ports.ts';
 import type { Random } from '../checker/random.ts';
+import { VolatileDisk } from '../support/faults/volatile-disk.ts';
 import {
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
-import { adminOf, statusOf } from '../support/statement.ts';
-import { VolatileDisk } from '../support/volatile-disk.ts';
+} from '../support/mysql/mysqld-sandbox.ts';
+import { adminOf, statusOf } from '../support/mysql/statement.ts';
 import { waiting } from '../support/wait.ts';
 import { differences, everythingOf } from './everything.ts';
 import { rollBackPrepared } from './pair.ts';

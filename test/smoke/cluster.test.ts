@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { connectMysql } from '../support/profile.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
-import { unexcusedWarnings, watchStarvation } from '../support/starvation.ts';
-import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
+import { connectMysql } from '../support/cluster/profile.ts';
+import { DemoCluster } from '../support/cluster/radondb-command.ts';
+import { unexcusedWarnings, watchStarvation } from '../support/cluster/starvation.ts';
+import { findRealMysqld } from '../support/mysql/mysqld-sandbox.ts';
+import { type Login, type SteadyWriter, steadyWriter } from '../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -3,10 +3,10 @@
 import { drainTimeMs } from '@radondb/api/agent-protocol';
 import type { RouteTable } from '@radondb/proxy';
 import type { Task } from '@radondb/runtime';
+import type { PodIdentity } from '../config/pod-settings.ts';
 import type { HealthTable } from './cluster/health-table.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { allReplicasLag } from './cluster/read-fallback.ts';
-import type { PodIdentity } from '../config/pod-settings.ts';
 import { keepBacklogAnnotated } from './kube/pod-backlog.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
-import { applyEntry, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
-import { decodeState, encodeState } from '../../src/ha/core/entry-codec.ts';
-import { isCurrent, MIGRATING, whyNotFinal } from '../../src/ha/core/migration.ts';
 import {
   problemOfChannel,
   problemOfHistory,
 } from '../../src/features/migration/source/problems.ts';
+import { applyEntry, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
+import { decodeState, encodeState } from '../../src/ha/core/entry-codec.ts';
+import { isCurrent, MIGRATING, whyNotFinal } from '../../src/ha/core/migration.ts';
 
 const UUID = '00000000-0000-4000-8000-000000000001';
 const gtids = (numbers: string) => parseGtidSet(numbers === '' ? '' : `${UUID}:${numbers}`);

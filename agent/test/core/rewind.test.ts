@@ -6,9 +6,9 @@ import { after, before, suite, test } from 'node:test';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
 import { LogBuilder, OTHER_UUID, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
 import { decideRewind, type RewindDecision, whyNotRewound } from '../../src/ha/core/rewind.ts';
-import { mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 import { readRewindFacts } from '../../src/ha/mysqld/files/rewind.ts';
 import { StartMarker } from '../../src/ha/mysqld/files/start-marker.ts';
+import { mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 
 let root: string;
 before(async () => {

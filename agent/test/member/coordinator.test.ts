@@ -4,9 +4,9 @@ import type { PromiseAnswer } from '@radondb/api';
 import type { Clock } from '@radondb/runtime';
 import { Cluster } from '../../src/ha/cluster/cluster.ts';
 import { Coordinator, type CoordinatorDeps } from '../../src/ha/cluster/coordinator.ts';
+import { EventLoopMonitor, SAMPLE_MS } from '../../src/ha/cluster/event-loop.ts';
 import { HealthTable } from '../../src/ha/cluster/health-table.ts';
 import type { ClusterEntry } from '../../src/ha/core/cluster-log.ts';
-import { EventLoopMonitor, SAMPLE_MS } from '../../src/ha/cluster/event-loop.ts';
 import type { Peers } from '../../src/ha/ports.ts';
 import { aHealth, elect, found, gtids, open, revoke, uuid } from '../core/builders.ts';
 import {

@@ -10,8 +10,8 @@ import { FlushBeforeStop } from '../../src/ha/member/supervisor/flush.ts';
 import { stopAndRecord, uncleanStopFindings } from '../../src/ha/member/supervisor/stop.ts';
 import { planSwitchover } from '../../src/ha/member/switchover/switchover.ts';
 import { waitForProgress } from '../../src/ha/member/switchover/wait-for-progress.ts';
-import { mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 import { InstalledSeries } from '../../src/ha/mysqld/installed-series.ts';
+import { mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 import { elect, gtids, revoke } from '../core/builders.ts';
 import { aMember, OPEN_UNDER_A, SILENT } from './fakes/a-member.ts';
 

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { issueAuthority } from '../../../lib/kube/src/x509/issue.ts';
-import { temporaryFolder } from '../../../local-runtime/test/temporary-folder.ts';
 import { SILENT } from '../../../lib/proxy/test/fakes.ts';
+import { temporaryFolder } from '../../../local-runtime/test/temporary-folder.ts';
 import { ServerMetrics } from '../../src/metrics/server-metrics.ts';
 
 test("the expiry of the site link's certificate is exported", async (t) => {

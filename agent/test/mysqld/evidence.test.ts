@@ -5,9 +5,9 @@ import path from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
 import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
+import { pruneEvidence } from '../../src/features/disk-space/evidence-retention.ts';
 import { saveEvidence } from '../../src/ha/mysqld/files/evidence.ts';
 import { type MysqldLayout, mysqldLayout } from '../../src/ha/mysqld/layout.ts';
-import { pruneEvidence } from '../../src/features/disk-space/evidence-retention.ts';
 
 const VOID = { content: parseGtidSet(`${UUID}:2`), reason: 'errant', epoch: 7 };
 

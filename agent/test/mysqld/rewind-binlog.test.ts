@@ -7,7 +7,6 @@ import { type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
 import { scanBinlog } from '@radondb/mysql/binlog';
 import { rolledBackIn } from '@radondb/mysql/server';
 import { LogBuilder, UUID } from '../../../lib/mysql/test/binlog/log-builder.ts';
-import { type MysqldLayout, mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 import {
   failRewind,
   type RewindStage,
@@ -15,6 +14,7 @@ import {
   rewindBinlog,
 } from '../../src/ha/mysqld/files/rewind.ts';
 import { StartMarker } from '../../src/ha/mysqld/files/start-marker.ts';
+import { type MysqldLayout, mysqldLayout } from '../../src/ha/mysqld/layout.ts';
 
 const STAGES: readonly RewindStage[] = ['evidence', 'intent', 'uuid', 'truncated', 'cut'];
 const HAPPENED = parseGtidSet(`${UUID}:1-2`);

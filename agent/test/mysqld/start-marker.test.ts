@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { LogBuilder } from '../../../lib/mysql/test/binlog/log-builder.ts';
-import { whyUnsound } from '../../src/ha/mysqld/process/recovery-check.ts';
 import { StartMarker } from '../../src/ha/mysqld/files/start-marker.ts';
+import { whyUnsound } from '../../src/ha/mysqld/process/recovery-check.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'start-marker-'));
 after(() => rm(folder, { recursive: true }));

@@ -19,7 +19,7 @@ import {
   SILENT,
   until,
 } from '../../../lib/proxy/test/fakes.ts';
-import mysql from '../../../test/support/mysql2.ts';
+import mysql from '../../../test/support/mysql/mysql2.ts';
 import { startRelay } from '../../src/ha/proxy/relay.ts';
 
 const SEED = { seed: 36, numRuns: 500 };

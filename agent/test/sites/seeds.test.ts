@@ -10,9 +10,9 @@ import {
   WRITER,
 } from '../../../lib/backup/test/archiver/an-archive.ts';
 import { aJob, aManifest, storeBackup } from '../../../lib/backup/test/backups/a-backup.ts';
-import { Seeds } from '../../src/ha/sites/seeds.ts';
 import { isOutOfSpace } from '../../src/ha/member/repair/free-disk-space.ts';
 import { seedSources } from '../../src/ha/member/repair/site-seed.ts';
+import { Seeds } from '../../src/ha/sites/seeds.ts';
 
 const OTHER_UUID = 'bbbbbbbb-0000-4000-8000-000000000000';
 

@@ -4,5 +4,5 @@ process.env['ROLLOUT_RUNS'] ??= '40';
 process.env['STORAGE_RUNS'] ??= '60';
 await import('../../../scripts/src/testing/seed-properties.ts');
 await import('../../../lib/kube/test/cut-watches.test.ts');
-await import('../mysql-cluster/rollout-properties.test.ts');
-await import('../storage/deletion-properties.test.ts');
+await import('../kinds/cluster/rollout/rollout-properties.test.ts');
+await import('../kinds/cluster/storage/deletion-properties.test.ts');

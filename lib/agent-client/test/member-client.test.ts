@@ -10,8 +10,8 @@ import {
   planCertificates,
   renewCertificates,
 } from '../../../controller/src/certificates/certificates.ts';
-import { converge } from '../../../controller/test/mysql-cluster/reconcile-once.ts';
-import { World } from '../../../controller/test/mysql-cluster/world.ts';
+import { converge } from '../../../controller/test/kinds/cluster/support/reconcile-once.ts';
+import { World } from '../../../controller/test/kinds/cluster/support/world.ts';
 import { createMemberClient, MemberError, type MemberTarget } from '../src/member-client.ts';
 
 const CLUSTER = { name: 'demo', namespace: 'shop', members: ['demo-0', 'demo-1'] };

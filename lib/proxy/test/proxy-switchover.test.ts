@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import mysql, { type Connection, type RowDataPacket } from '../../../test/support/mysql2.ts';
+import mysql, { type Connection, type RowDataPacket } from '../../../test/support/mysql/mysql2.ts';
 import { createProxy, PROXY_DEFAULTS, type ProxyOptions, type TcpProxy } from '../src/proxy.ts';
 import { RouteTable } from '../src/route-table.ts';
 import { aMysql, type FakeMysql, PASSWORD, USER } from './fake-mysql.ts';

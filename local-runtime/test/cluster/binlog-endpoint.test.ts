@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { BINLOG_PORT } from '@radondb/api/agent-protocol';
 import { pino } from 'pino';
-import { freePorts } from '../../../test/support/ports.ts';
+import { freePorts } from '../../../test/support/machine/ports.ts';
 import { BinlogEndpoint } from '../../src/cluster/binlog-endpoint.ts';
 
 const [FIRST, SECOND] = ['127.71.39.1', '127.71.39.2'];

@@ -9,7 +9,6 @@ import { isTrue } from '@radondb/api';
 import { createKubeClient, createTransport, type KubeClient } from '@radondb/kube';
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '@radondb/kube/resources';
-import { eventually } from '../../../test/support/wait.ts';
 import {
   BoxFailedError,
   HeldError,
@@ -17,6 +16,7 @@ import {
   PortInUseError,
   SpecRefusedError,
 } from '../../../lib/runtime/src/command/errors.ts';
+import { eventually } from '../../../test/support/wait.ts';
 import { type Box, startBox } from '../../src/box.ts';
 import { saveAppliedSpec } from '../../src/cluster/applied.ts';
 import { applyToRunning } from '../../src/cluster/apply-file.ts';

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import type { NodeCluster } from '../../nodes/cluster.ts';
 import { ok } from '../../nodes/operator.ts';
-import type { Minio } from '../../support/minio.ts';
+import type { Minio } from '../../support/backup/minio.ts';
 import { say, until } from '../production-sample.ts';
 import { apply, environmentOf, findTool, run, startServer } from './tool.ts';
 

@@ -3,7 +3,11 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MEMBER_PORTS, replicasServiceName } from '@radondb/api';
 import { untilTrue } from '../../nodes/cluster.ts';
-import { type Connection, createConnection, type RowDataPacket } from '../../support/mysql2.ts';
+import {
+  type Connection,
+  createConnection,
+  type RowDataPacket,
+} from '../../support/mysql/mysql2.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 
 const WITHIN_MS = 180_000;

@@ -9,7 +9,7 @@ import { MysqlConnection } from '@radondb/mysql/checker';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { HOST_ADDRESS } from '../../nodes/places.ts';
-import { type Minio, startMinio } from '../../support/minio.ts';
+import { type Minio, startMinio } from '../../support/backup/minio.ts';
 import { DeployedCluster } from '../deployed-cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 

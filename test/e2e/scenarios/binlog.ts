@@ -9,7 +9,7 @@ import { BEFORE_DUMP, dumpedEvents, dumpRequest, EVENT_TYPE } from '@radondb/mys
 import { ByteConnection, type ServerLogin, SqlError } from '@radondb/mysql/client';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { HOST_ADDRESS, POD_NETWORK } from '../../nodes/places.ts';
-import { accountFrom, PASSWORD } from '../../support/login-from.ts';
+import { accountFrom, PASSWORD } from '../../support/mysql/login-from.ts';
 import { processesOf } from '../pod-processes.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { declare } from './hosts.ts';

@@ -6,8 +6,8 @@ import { applyTo } from '../../nodes/control-plane.ts';
 import { MYSQL_IMAGE } from '../../nodes/images.ts';
 import { ok } from '../../nodes/operator.ts';
 import { HOST_ADDRESS } from '../../nodes/places.ts';
-import { parentChartIn, runHelm } from '../../support/cluster-chart.ts';
-import { startMinio } from '../../support/minio.ts';
+import { startMinio } from '../../support/backup/minio.ts';
+import { parentChartIn, runHelm } from '../../support/install/cluster-chart.ts';
 import { DeployedCluster } from '../deployed-cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 

@@ -8,8 +8,8 @@ import { rightsOf } from '../../integration/controller/rights-of.ts';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { HOST_ADDRESS } from '../../nodes/places.ts';
-import { startDrill } from '../../support/drill.ts';
-import { startMinio } from '../../support/minio.ts';
+import { startMinio } from '../../support/backup/minio.ts';
+import { startDrill } from '../../support/cluster/drill.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { IDENTITY, RECIPIENT } from './backup.ts';
 

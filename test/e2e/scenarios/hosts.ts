@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { MEMBER_PORTS, NEUTRAL_ADDRESS } from '@radondb/api';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { HOST_ADDRESS, POD_NETWORK } from '../../nodes/places.ts';
-import { until } from '../../support/find-in-logs.ts';
-import { accountFrom, connectFrom, PASSWORD } from '../../support/login-from.ts';
+import { until } from '../../support/cluster/find-in-logs.ts';
+import { accountFrom, connectFrom, PASSWORD } from '../../support/mysql/login-from.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 
 /** In the pod network, but on no node. The test's own network namespace gets it. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import { applySpec, findPlantedProblems, until } from '../../support/find-in-logs.ts';
+import { applySpec, findPlantedProblems, until } from '../../support/cluster/find-in-logs.ts';
 import type { Scenario } from '../scenario.ts';
 
 const PLUGIN = fileURLToPath(new URL('../../../cli/src/kubectl.ts', import.meta.url));

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NEUTRAL_ADDRESS } from '@radondb/api';
 import { untilTrue } from '../../nodes/cluster.ts';
-import { createConnection } from '../../support/mysql2.ts';
+import { createConnection } from '../../support/mysql/mysql2.ts';
 import type { Scenario } from '../scenario.ts';
 import { declare } from './hosts.ts';
 import { HOSTS_KNOWN_AFTER_MS, readyProxies } from './proxy.ts';

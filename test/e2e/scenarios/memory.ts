@@ -7,15 +7,15 @@ import { promisify } from 'node:util';
 import { MEMBER_PORTS } from '@radondb/api';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { isV2, memoryUse } from '../../nodes/control-groups.ts';
+import { Profile } from '../../support/cluster/profile.ts';
+import { createConnection } from '../../support/mysql/mysql2.ts';
 import {
   groupConcat,
   jsonAggregate,
   LITERAL,
   outcomeOf,
   WIDE_TABLE,
-} from '../../support/large-queries.ts';
-import { createConnection } from '../../support/mysql2.ts';
-import { Profile } from '../../support/profile.ts';
+} from '../../support/workloads/large-queries.ts';
 import type { MemberPod } from '../deployed-cluster.ts';
 import { processesOf } from '../pod-processes.ts';
 import type { Scenario, Stage } from '../scenario.ts';

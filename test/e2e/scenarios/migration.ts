@@ -5,9 +5,14 @@ import { join } from 'node:path';
 import { runCli } from '../../../cli/test/run-cli.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { HOST_ADDRESS } from '../../nodes/places.ts';
-import { MIGRATOR, query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { steadyWriter } from '../../support/steady-writer.ts';
+import {
+  MIGRATOR,
+  query,
+  SHOP_USER,
+  SourceServer,
+} from '../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { steadyWriter } from '../../support/workloads/steady-writer.ts';
 import { DeployedCluster } from '../deployed-cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 

@@ -9,7 +9,7 @@ import { applyUserDefaults, NOT_COPIED } from '@radondb/api';
 import { passwordHashOf } from '@radondb/mysql/accounts';
 import { parse } from 'yaml';
 import { limitOperator, ok } from '../../nodes/operator.ts';
-import mysql2 from '../../support/mysql2.ts';
+import mysql2 from '../../support/mysql/mysql2.ts';
 import { eventually } from '../../support/wait.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { failOver, scaleOperator } from './control-plane.ts';

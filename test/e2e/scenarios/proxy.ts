@@ -5,9 +5,9 @@ import type { Connection } from 'mysql2/promise';
 import { buildJava } from '../../../bench/drivers/clients.ts';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { HOST_ADDRESS } from '../../nodes/places.ts';
-import { CONNECTOR_J, DriverSessions, secretOf } from '../../support/driver-sessions.ts';
-import { accountFrom } from '../../support/login-from.ts';
+import { accountFrom } from '../../support/mysql/login-from.ts';
 import { eventually } from '../../support/wait.ts';
+import { CONNECTOR_J, DriverSessions, secretOf } from '../../support/workloads/driver-sessions.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { declare } from './hosts.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { runCli } from '../../../cli/test/run-cli.ts';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
-import mysql2 from '../../support/mysql2.ts';
+import mysql2 from '../../support/mysql/mysql2.ts';
 import { DeployedCluster } from '../deployed-cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 

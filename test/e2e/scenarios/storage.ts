@@ -7,7 +7,7 @@ import { untilTrue } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { ok } from '../../nodes/operator.ts';
 import { type Resizer, TMPFS, withTmpfsVolumes } from '../../nodes/tmpfs-volumes.ts';
-import mysql2 from '../../support/mysql2.ts';
+import mysql2 from '../../support/mysql/mysql2.ts';
 import { processesOf } from '../pod-processes.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { receivedAgoMs } from './nodes.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Installation } from '../../support/installed-package.ts';
+import { Installation } from '../../support/install/installed-package.ts';
 
 test('the tarball installs without scripts and starts a cluster from any directory', async (t) => {
   const user = new Installation();

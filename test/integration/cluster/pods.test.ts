@@ -1,5 +1,5 @@
 import { it } from 'node:test';
-import { assertScenariosPass, skip } from '../../support/pods-run.ts';
+import { assertScenariosPass, skip } from '../../support/cluster/pods-run.ts';
 
 it('a cluster in pods loses no write when mysqld is killed or its pod is deleted', {
   skip,

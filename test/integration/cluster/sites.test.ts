@@ -1,9 +1,13 @@
 /** Two sites of one member each: seeding, a planned switch, a forced promotion and the return. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
-import { assertNothingLost, promoteAndRejoin, startWorkload } from '../../support/site-workload.ts';
-import { TwoSites } from '../../support/two-sites.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
+import {
+  assertNothingLost,
+  promoteAndRejoin,
+  startWorkload,
+} from '../../support/sites/site-workload.ts';
+import { TwoSites } from '../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 

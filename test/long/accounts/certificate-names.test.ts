@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { onelineName } from '@radondb/api';
 import { quote } from '@radondb/mysql/client';
-import mysql from '../../support/mysql2.ts';
-import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import mysql from '../../support/mysql/mysql2.ts';
+import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

@@ -17,6 +17,7 @@ import {
 import { FakeKubelet } from '../../integration/controller/fake-kubelet.ts';
 import { FakeNodes } from '../../integration/controller/fake-nodes.ts';
 import { makePerson, rightsOf } from '../../integration/controller/rights-of.ts';
+import { openUndoServer } from '../../support/backup/undo-server.ts';
 import { type ControlPlane, startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { type KubectlResult, kubectl } from '../../support/kube/kubectl.ts';
@@ -26,8 +27,7 @@ import {
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
-import { openUndoServer } from '../../support/undo-server.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 import { eventually } from '../../support/wait.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../../manifests/', import.meta.url));
@@ -355,7 +355,9 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     const read = await ok(['mysql', 'demo', '--replica', '--', '-N', '-e', 'select 1']);
     assert.equal(read.stdout, '1\n');
     assert.match(kubelet.forwarded.at(-1) ?? '', /^demo-\d:6447$/);
-    const file = fileURLToPath(new URL('../../support/dumps/mysqldump-8.4.sql', import.meta.url));
+    const file = fileURLToPath(
+      new URL('../../support/migration/dumps/mysqldump-8.4.sql', import.meta.url),
+    );
     assert.match((await ok(['import', 'demo', file, '--database', 'store'])).stdout, /6 rows/);
     assert.match((await ok(['dump', 'demo', 'store'])).stdout, /Zoë 🐬.*Dump completed\n$/s);
     await ok(['resume', 'demo']);

@@ -4,9 +4,14 @@ import { before, describe, it } from 'node:test';
 import type { EnsureAccountRequest } from '@radondb/api';
 import * as fc from 'fast-check';
 import type { RowDataPacket } from 'mysql2/promise';
-import { accountsOnServers, aGrant, anAccount, skip } from '../../support/accounts-on-servers.ts';
-import mysql from '../../support/mysql2.ts';
-import type { SandboxMember } from '../../support/mysqld-sandbox.ts';
+import {
+  accountsOnServers,
+  aGrant,
+  anAccount,
+  skip,
+} from '../../support/mysql/accounts-on-servers.ts';
+import mysql from '../../support/mysql/mysql2.ts';
+import type { SandboxMember } from '../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../support/seed.ts';
 
 const seed = testSeed();

@@ -6,16 +6,16 @@ import { withdrawBinlogAccess } from '../../../agent/src/features/backup/restore
 import { allowedGrants } from '../../../lib/migration/src/accounts/allowed-grants.ts';
 import { objectKey } from '../../../lib/migration/src/accounts/source-accounts.ts';
 import { checkPrivileges } from '../../../lib/migration/src/check/server-rules.ts';
+import { MIGRATION_PRIVILEGES, SNAPSHOT_PRIVILEGES } from '../../support/binlog/binlog-cluster.ts';
 import {
   accountsOnServers,
   aGrant,
   anAccount,
   OWNER,
   skip,
-} from '../../support/accounts-on-servers.ts';
-import { MIGRATION_PRIVILEGES, SNAPSHOT_PRIVILEGES } from '../../support/binlog-cluster.ts';
-import mysql from '../../support/mysql2.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/accounts-on-servers.ts';
+import mysql from '../../support/mysql/mysql2.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 describe('binlog access', { skip }, () => {
   const { servers, settle, grantsFor } = accountsOnServers();

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readMarkedAccounts } from '@radondb/mysql/accounts';
 import { moveOwners } from '../../../agent/src/features/backup/restore/adopt.ts';
-import { accountsOnServers, anAccount, skip } from '../../support/accounts-on-servers.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
+import { accountsOnServers, anAccount, skip } from '../../support/mysql/accounts-on-servers.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const USE = { what: 'test', deadlineMs: 20_000, signal: NEVER };
 const by = (name: string) => ({ owner: { name, uid: `uid-${name}` }, timeoutMs: 20_000 });

@@ -6,8 +6,8 @@ import {
   anAccount,
   OWNER,
   skip,
-} from '../../support/accounts-on-servers.ts';
-import { DISCONNECTED } from '../../support/disconnected.ts';
+} from '../../support/mysql/accounts-on-servers.ts';
+import { DISCONNECTED } from '../../support/mysql/disconnected.ts';
 
 describe('locking the accounts of an owner', { skip }, () => {
   const { servers, settle, grantsFor } = accountsOnServers();

@@ -18,8 +18,8 @@ import {
   anAccount,
   OWNER,
   skip,
-} from '../../support/accounts-on-servers.ts';
-import { DISCONNECTED } from '../../support/disconnected.ts';
+} from '../../support/mysql/accounts-on-servers.ts';
+import { DISCONNECTED } from '../../support/mysql/disconnected.ts';
 import { eventually } from '../../support/wait.ts';
 
 const NOW = 1_000_000;

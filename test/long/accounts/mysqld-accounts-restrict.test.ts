@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readMarkedAccounts } from '@radondb/mysql/accounts';
-import { accountsOnServers, aGrant, anAccount, skip } from '../../support/accounts-on-servers.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
+import {
+  accountsOnServers,
+  aGrant,
+  anAccount,
+  skip,
+} from '../../support/mysql/accounts-on-servers.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 describe('restricting an account', { skip }, () => {
   const { servers, apply, settle, grantsFor } = accountsOnServers();

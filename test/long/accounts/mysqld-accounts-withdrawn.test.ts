@@ -9,8 +9,8 @@ import {
   anAccount,
   OWNER,
   skip,
-} from '../../support/accounts-on-servers.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/accounts-on-servers.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 describe('withdrawn access', { skip }, () => {
   const { servers, apply, settle, query } = accountsOnServers();

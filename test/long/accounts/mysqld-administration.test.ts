@@ -7,9 +7,9 @@ import {
   anAccount,
   OWNER,
   skip,
-} from '../../support/accounts-on-servers.ts';
-import { DISCONNECTED } from '../../support/disconnected.ts';
-import { DEADLINE_MS, eventually, NEVER } from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/accounts-on-servers.ts';
+import { DISCONNECTED } from '../../support/mysql/disconnected.ts';
+import { DEADLINE_MS, eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const PASSWORD = anAccount().password;
 const RELEASE = { kind: 'releaseAccount', owner: OWNER, timeoutMs: 20_000, policy: 'drop' };

@@ -10,8 +10,8 @@ import {
 } from '@radondb/api/v1';
 import { applyStaleGrant, definerAccount, readMarkedAccounts } from '@radondb/mysql/accounts';
 import type { RowDataPacket } from 'mysql2/promise';
-import { ensureApplicationAccount } from '../../../agent/src/ha/mysqld/accounts/application-account.ts';
 import { applierAccount } from '../../../agent/src/features/undo/applier-account.ts';
+import { ensureApplicationAccount } from '../../../agent/src/ha/mysqld/accounts/application-account.ts';
 import { ensureBackupAccount } from '../../../agent/src/ha/mysqld/accounts/backup-account.ts';
 import { inspectAccounts } from '../../../agent/src/ha/mysqld/accounts/shadow-accounts.ts';
 import {
@@ -28,14 +28,14 @@ import {
   anAccount,
   OWNER,
   skip,
-} from '../../support/accounts-on-servers.ts';
-import mysql, { type Connection } from '../../support/mysql2.ts';
+} from '../../support/mysql/accounts-on-servers.ts';
+import mysql, { type Connection } from '../../support/mysql/mysql2.ts';
 import {
   DEADLINE_MS,
   eventually,
   NEVER,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const grants = [aGrant('*', [ADMINISTRATOR], [], true)];
 const DBA = anAccount({

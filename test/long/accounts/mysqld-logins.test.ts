@@ -10,7 +10,7 @@ import {
   findRealMysqld,
   freeze,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const real = await findRealMysqld();
 const TLS_1_2 = "tls_version='TLSv1.2'";

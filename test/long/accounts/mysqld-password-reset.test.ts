@@ -4,7 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { ensureBackupAccount } from '../../../agent/src/ha/mysqld/accounts/backup-account.ts';
 import { mysqldLayout } from '../../../agent/src/ha/mysqld/layout.ts';
-import mysql from '../../support/mysql2.ts';
+import mysql from '../../support/mysql/mysql2.ts';
 import {
   DEADLINE_MS,
   findRealMysqld,
@@ -12,7 +12,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const USE = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };

@@ -10,10 +10,15 @@ import { Sessions } from '@radondb/mysql/client';
 import { compareServers } from '@radondb/mysql/rows';
 import { precheck } from '../../../agent/src/features/upgrade-check/precheck.ts';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { DEADLINE_MS, eventually, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { LIKE_A_MEMBER, startBareServer } from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import {
+  DEADLINE_MS,
+  eventually,
+  NEVER,
+  openMysqldSandbox,
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const [older, newer] = [await serverOfSeries('8.4'), await serverOfSeries('9.7')];
 const USE = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };

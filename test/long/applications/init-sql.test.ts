@@ -9,7 +9,7 @@ import {
   findRealMysqld,
   type MysqldSandbox,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

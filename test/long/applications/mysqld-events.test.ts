@@ -13,7 +13,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const USE = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { primaryKeys, tablesWithoutKey } from '../../../agent/src/features/verify/primary-keys.ts';
-import { accountsOnServers, skip } from '../../support/accounts-on-servers.ts';
-import { DEADLINE_MS, eventually, NEVER } from '../../support/mysqld-sandbox.ts';
+import { accountsOnServers, skip } from '../../support/mysql/accounts-on-servers.ts';
+import { DEADLINE_MS, eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const USE = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };
 

@@ -7,7 +7,7 @@ import {
   type MysqldSandbox,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { assertSameCosts } from '../../../lib/backup/test/archiver/an-aged-archive.ts';
 import { aFolder } from '../../../lib/backup/test/archiver/an-archive.ts';
-import { bundleTo } from '../../support/bundle-to.ts';
+import { bundleTo } from '../../support/install/bundle-to.ts';
 
-const SOURCE = join(import.meta.dirname, '../../support/aged-archive-process.ts');
+const SOURCE = join(import.meta.dirname, '../../support/backup/aged-archive-process.ts');
 
 test('a million segments cost as much as 20,000', async (t) => {
   // The agent's workers are bundled too, and have these options in a member of 1Gi.

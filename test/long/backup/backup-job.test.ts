@@ -18,7 +18,7 @@ import { takeBackup } from '../../../lib/backup/src/job/take-backup.ts';
 import { verifyBackup } from '../../../lib/backup/src/job/verify.ts';
 import { StoreError } from '../../../lib/backup/src/store/store.ts';
 import { VolumeStore } from '../../../lib/backup/src/store/volume-store.ts';
-import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 
 const run = promisify(execFile);
 const found = await findRealMysqld();

@@ -11,9 +11,13 @@ import { readWatermark } from '../../../agent/src/ha/member/primary/watermark.ts
 import { Archiver } from '../../../lib/backup/src/archiver/archiver.ts';
 import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
 import { openSegments } from '../../../lib/backup/src/archiver/open-segments.ts';
-import { startMinio, withoutMinio } from '../../support/minio.ts';
-import mysql from '../../support/mysql2.ts';
-import { eventually, findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { startMinio, withoutMinio } from '../../support/backup/minio.ts';
+import mysql from '../../support/mysql/mysql2.ts';
+import {
+  eventually,
+  findRealMysqld,
+  openMysqldSandbox,
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : withoutMinio;

@@ -16,7 +16,7 @@ import { bundleProgram } from '@radondb/binaries/bundle';
 import { aFolder, collect, inChunks } from '../../../lib/backup/test/backups/chunks.ts';
 import { AGENT } from '../../../scripts/src/images/product.ts';
 import { CURRENT_ROOT } from '../../compatibility/released.ts';
-import { aGcsKey } from '../../support/cloud-stores.ts';
+import { aGcsKey } from '../../support/backup/cloud-stores.ts';
 
 const MIB = 1024 ** 2;
 const X = Buffer.from('x');

@@ -16,7 +16,7 @@ import { aFolder, inChunks } from '../../../lib/backup/test/backups/chunks.ts';
 import { testStoreContract } from '../../../lib/backup/test/backups/store-contract.ts';
 import { AGENT } from '../../../scripts/src/images/product.ts';
 import { CURRENT_ROOT } from '../../compatibility/released.ts';
-import { startAzurite, startFakeGcs } from '../../support/cloud-stores.ts';
+import { startAzurite, startFakeGcs } from '../../support/backup/cloud-stores.ts';
 
 const MIB = 1024 ** 2;
 const servers = { azure: await startAzurite(), gcs: await startFakeGcs() };

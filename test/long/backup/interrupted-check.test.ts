@@ -8,8 +8,8 @@ import { readRecords } from '../../../lib/backup/src/backups/records.ts';
 import { failureOf } from '../../../lib/backup/src/job/failure.ts';
 import { proveRecovery } from '../../../lib/backup/src/job/prove.ts';
 import { verifyBackup } from '../../../lib/backup/src/job/verify.ts';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { initializeServer, UNLIMITED_MS, withPrivateServer } from '@radondb/mysql/server';
 import { checkTables } from '../../../lib/backup/src/job/check-tables.ts';
-import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

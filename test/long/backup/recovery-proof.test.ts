@@ -11,11 +11,11 @@ import { readRecords, updateChecks } from '../../../lib/backup/src/backups/recor
 import { proveRecovery } from '../../../lib/backup/src/job/prove.ts';
 import { retain } from '../../../lib/backup/src/job/retain.ts';
 import { readObject } from '../../../lib/backup/src/store/store.ts';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { TYPES } from '../../support/column-values.ts';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
-import { ordinarySql } from '../../support/ordinary-sql.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../support/seed.ts';
+import { TYPES } from '../../support/workloads/column-values.ts';
+import { ordinarySql } from '../../support/workloads/ordinary-sql.ts';
 
 const found = await findRealMysqld();
 const seed = testSeed();

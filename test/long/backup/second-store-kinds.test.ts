@@ -5,9 +5,9 @@ import { backupFolder } from '@radondb/api/backup';
 import { openStore, readObject } from '@radondb/backup/store';
 import { copyCluster } from '../../../lib/backup/src/second-store/copy-cluster.ts';
 import { aFolder, aStore, FOLDER, TIMELINE } from '../../../lib/backup/test/archiver/an-archive.ts';
-import { startAzurite, startFakeGcs } from '../../support/cloud-stores.ts';
-import { startMinio, withoutMinio } from '../../support/minio.ts';
-import { fillStore } from '../../support/second-store.ts';
+import { startAzurite, startFakeGcs } from '../../support/backup/cloud-stores.ts';
+import { startMinio, withoutMinio } from '../../support/backup/minio.ts';
+import { fillStore } from '../../support/backup/second-store.ts';
 
 const SERVERS = {
   volume: (t) => ({ settings: { volume: {} }, mounts: { volumeDir: aFolder(t) }, stop() {} }),

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
+import { fromOwnVolume } from '../../../agent/src/features/backup/restore/snapshot.ts';
 import { MemberFile } from '../../../agent/src/ha/disk/member-file.ts';
 import { dropDonorIdentity, readSnapshotData } from '../../../agent/src/ha/disk/snapshot-volume.ts';
 import { ensureBackupAccount } from '../../../agent/src/ha/mysqld/accounts/backup-account.ts';
 import { readEmptiedTables } from '../../../agent/src/ha/mysqld/clone/emptied-tables.ts';
-import { fromOwnVolume } from '../../../agent/src/features/backup/restore/snapshot.ts';
 import { hasSnapshots } from '../../../lib/backup/src/backups/snapshots.ts';
 import { deleteBackup } from '../../../lib/backup/src/job/delete-backup.ts';
 import { recordSnapshot } from '../../../lib/backup/src/job/snapshot.ts';
@@ -22,7 +22,7 @@ import {
   findRealMysqld,
   NEVER,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const use = { what: 'test', deadlineMs: 60_000, signal: NEVER };

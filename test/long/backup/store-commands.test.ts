@@ -5,7 +5,7 @@ import { openStore } from '@radondb/backup/store';
 import { runCli } from '../../../cli/test/run-cli.ts';
 import { aJob, aManifest, idOf, storeBackup } from '../../../lib/backup/test/backups/a-backup.ts';
 import { enableVersioning } from '../../../lib/backup/test/backups/versioning.ts';
-import { startMinio, withoutMinio } from '../../support/minio.ts';
+import { startMinio, withoutMinio } from '../../support/backup/minio.ts';
 
 test('backups are listed and deleted without a cluster', { skip: withoutMinio }, async (t) => {
   const minio = await startMinio();

@@ -12,9 +12,10 @@ import { BEFORE_DUMP, dumpRequest } from '@radondb/mysql/binlog';
 import { ByteConnection } from '@radondb/mysql/client';
 import { endConsumerDumps } from '../../../agent/src/features/change-data-capture/binlog-account.ts';
 import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
-import { startBareServer } from '../../support/bare-server.ts';
-import { consume } from '../../support/binlog-consumer.ts';
-import mysql, { type Connection } from '../../support/mysql2.ts';
+import { consume } from '../../support/binlog/binlog-consumer.ts';
+import { startEndpoint } from '../../support/binlog/sandbox-endpoint.ts';
+import { startBareServer } from '../../support/mysql/bare-server.ts';
+import mysql, { type Connection } from '../../support/mysql/mysql2.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -23,8 +24,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
-import { startEndpoint } from '../../support/sandbox-endpoint.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const TIMELINE = 'shop/sandbox/id/';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { cascadeFindings } from '../../../agent/src/features/change-data-capture/unlogged-cascades.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { DEADLINE_MS, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
-import { adminOf } from '../../support/statement.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { DEADLINE_MS, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf } from '../../support/mysql/statement.ts';
 
 const USE = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };
 const RULES = {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countGtids, subtractGtids } from '@radondb/api';
 import { isPermanent } from '../../../agent/src/ha/core/repair.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
-import { adminOf, answerOf } from '../../support/statement.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf } from '../../support/mysql/statement.ts';
 
 const GTID_ONLY = 'SELECT GTID_ONLY FROM performance_schema.replication_connection_configuration';
 const ROWS = 'SELECT COUNT(*) FROM shop.t';

@@ -5,8 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { compile } from '../../chaos/compile.ts';
-import { createConnection } from '../../support/mysql2.ts';
-import { eventually, findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { createConnection } from '../../support/mysql/mysql2.ts';
+import {
+  eventually,
+  findRealMysqld,
+  openMysqldSandbox,
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const real = await findRealMysqld();
 

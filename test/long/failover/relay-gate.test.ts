@@ -8,6 +8,7 @@ import { readLogIndex } from '@radondb/mysql/binlog';
 import type { Connection } from 'mysql2/promise';
 import { CHECKPOINT_FILE } from '../../../agent/src/ha/relay-gate/protocol.ts';
 import { readCheckpoint } from '../../../agent/src/ha/relay-gate/recover.ts';
+import { freePorts } from '../../support/machine/ports.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -16,9 +17,8 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
-import { freePorts } from '../../support/ports.ts';
-import { adminOf, answerOf, followWithPositions } from '../../support/statement.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf, followWithPositions } from '../../support/mysql/statement.ts';
 
 const found = await findRealMysqld();
 

@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api';
 import { GLOBAL_PRIVILEGES, KILL_SESSION } from '../../../lib/api/src/v1/privileges.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually, freeze, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
-import { adminOf, Sent } from '../../support/statement.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually, freeze, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, Sent } from '../../support/mysql/statement.ts';
 
 const STATEMENTS = `FLUSH TABLES; /* a comment */ flush table t; /*!40101 FLUSH STATUS */;
   FLUSH OPTIMIZER_COSTS, USER_RESOURCES; CALL flushes(); FLUSH TABLES WITH READ LOCK; UNLOCK TABLES;

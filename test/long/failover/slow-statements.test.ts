@@ -9,14 +9,14 @@ import {
   type InterposedSandbox,
   noInterposedSandbox,
   openInterposedSandbox,
-} from '../../support/interposed-sandbox.ts';
+} from '../../support/faults/interposed-sandbox.ts';
 import {
   DEADLINE_MS,
   eventually,
   freeze,
   NEVER,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 /** The deadline of a promise. */
 const RECEIVER_MS = 2_500;

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { name, TYPES } from '../../support/column-values.ts';
-import { eventually, findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
-import { finish, openSingleServer, type SingleServer } from '../../support/single-server.ts';
+import { eventually, findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
+import { finish, openSingleServer, type SingleServer } from '../../support/mysql/single-server.ts';
+import { name, TYPES } from '../../support/workloads/column-values.ts';
 
 const mysqld = await findRealMysqld();
 const seed = Number(process.env['SEED'] ?? 22);
@@ -103,7 +103,7 @@ describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
   });
 
   it('round-trips views, triggers, routines and events with their settings', async () => {
-    const source = new URL('../../support/dumps/source.sql', import.meta.url);
+    const source = new URL('../../support/migration/dumps/source.sql', import.meta.url);
     await load(readFileSync(source));
     await run(
       'USE store',

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
-import { ODD_SCHEMAS, stateOf, ZONED } from '../../support/odd-schemas.ts';
-import { openTransfer } from '../../support/table-transfer.ts';
+import { openTransfer } from '../../support/backup/table-transfer.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
+import { ODD_SCHEMAS, stateOf, ZONED } from '../../support/workloads/odd-schemas.ts';
 
 const mysqld = await findRealMysqld();
 

@@ -7,8 +7,8 @@ import { definerAccount } from '@radondb/mysql/accounts';
 import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
 import { Definers } from '../../../lib/transfer/src/import/definers.ts';
 import { Importer } from '../../../lib/transfer/src/import/importer.ts';
-import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
-import { openSingleServer, type SingleServer } from '../../support/single-server.ts';
+import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
+import { openSingleServer, type SingleServer } from '../../support/mysql/single-server.ts';
 
 const found = await findRealMysqld();
 

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { openMariadbSource } from '../../support/mariadb-source.ts';
-import mysql, { type Connection } from '../../support/mysql2.ts';
-import { DEADLINE_MS, findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
-import { openSingleServer, type SingleServer } from '../../support/single-server.ts';
+import { openMariadbSource } from '../../support/migration/mariadb-source.ts';
+import mysql, { type Connection } from '../../support/mysql/mysql2.ts';
+import { DEADLINE_MS, findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
+import { openSingleServer, type SingleServer } from '../../support/mysql/single-server.ts';
 
 const mysqld = await findRealMysqld();
 const USE = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };
@@ -23,7 +23,7 @@ describe('importing real dumps', { skip: 'reason' in mysqld && mysqld.reason }, 
   before(async () => {
     mariadb = await openMariadbSource();
     await mariadb.load(
-      readFileSync(new URL('../../support/dumps/mariadb-source.sql', import.meta.url)),
+      readFileSync(new URL('../../support/migration/dumps/mariadb-source.sql', import.meta.url)),
     );
     source = await mysql.createConnection({ host: '127.0.0.1', port: mariadb.port, user: 'root' });
     server = await openSingleServer(mysqld.installation, [], ['demo-1']);

@@ -1,8 +1,8 @@
 /** `radondb import` of a file that sets the session variables which need SESSION_VARIABLES_ADMIN. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { openSingleServer } from '../../support/single-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { openSingleServer } from '../../support/mysql/single-server.ts';
 
 for (const series of ['8.4', '9.7'] as const) {
   const { installation, skip } = await serverOfSeries(series);

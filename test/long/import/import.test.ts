@@ -5,8 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
-import { finish, openSingleServer, type SingleServer } from '../../support/single-server.ts';
+import { eventually, findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
+import { finish, openSingleServer, type SingleServer } from '../../support/mysql/single-server.ts';
 
 const mysqld = await findRealMysqld();
 const MAX_PACKET = 18 * 1024 * 1024;

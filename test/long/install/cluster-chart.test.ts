@@ -11,7 +11,7 @@ import {
   parentChartIn,
   runHelm,
   whyNoHelm,
-} from '../../support/cluster-chart.ts';
+} from '../../support/install/cluster-chart.ts';
 import { startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';

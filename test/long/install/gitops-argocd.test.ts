@@ -18,7 +18,7 @@ import { readCustomizations } from '../../support/argocd/customizations.ts';
 import { type ControlPlane, startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
-import { eventually } from '../../support/mysqld-sandbox.ts';
+import { eventually } from '../../support/mysql/mysqld-sandbox.ts';
 import { registerWebhook } from '../../support/webhook/registered.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../../manifests/', import.meta.url));

@@ -10,7 +10,7 @@ import { ARGO_MANAGER } from '../../support/argocd/argo-cd.ts';
 import { type ControlPlane, startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
-import { eventually } from '../../support/mysqld-sandbox.ts';
+import { eventually } from '../../support/mysql/mysqld-sandbox.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../../manifests/', import.meta.url));
 const SAMPLES = readdirSync(`${MANIFESTS}samples`).toSorted();

@@ -11,8 +11,8 @@ import { fileURLToPath } from 'node:url';
 import { findOnPath, runCommand } from '@radondb/binaries';
 import { parseAllDocuments } from 'yaml';
 import { readLayout } from '../../support/images/unpacked.ts';
-import { eventually } from '../../support/mysqld-sandbox.ts';
-import { freePorts } from '../../support/ports.ts';
+import { freePorts } from '../../support/machine/ports.ts';
+import { eventually } from '../../support/mysql/mysqld-sandbox.ts';
 
 const MAIN = fileURLToPath(new URL('../../../scripts/src/images/main.ts', import.meta.url));
 /** The bcrypt hash of the password `test`. */

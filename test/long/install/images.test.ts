@@ -21,7 +21,7 @@ import { readLayout, type StoredImage } from '../../support/images/unpacked.ts';
 import { type ControlPlane, startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
-import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { eventually, findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 
 const run = promisify(execFile);
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));

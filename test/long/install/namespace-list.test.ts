@@ -15,7 +15,8 @@ import {
   startController,
 } from '../../integration/controller/controller-process.ts';
 import { FakeNodes } from '../../integration/controller/fake-nodes.ts';
-import { objectsOf, runHelm, whyNoHelm } from '../../support/cluster-chart.ts';
+import { objectsOf, runHelm, whyNoHelm } from '../../support/install/cluster-chart.ts';
+import { bindingCommand, writeKustomization } from '../../support/install/namespace-list.ts';
 import { type ControlPlane, startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
@@ -26,8 +27,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
-import { bindingCommand, writeKustomization } from '../../support/namespace-list.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 import { waiting } from '../../support/wait.ts';
 import { type RegisteredWebhook, registerWebhook } from '../../support/webhook/registered.ts';
 

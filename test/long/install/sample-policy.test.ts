@@ -9,7 +9,7 @@ import { scratchName } from '@radondb/kube/clusters';
 import { planDrill } from '../../../cli/src/drill/spec.ts';
 import { copyOf } from '../../../cli/src/restore/copy-spec.ts';
 import { scratchSpec } from '../../../cli/src/restore/tables/scratch.ts';
-import { objectsOf } from '../../support/cluster-chart.ts';
+import { objectsOf } from '../../support/install/cluster-chart.ts';
 import { type ControlPlane, startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';

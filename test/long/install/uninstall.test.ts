@@ -17,7 +17,7 @@ import {
 } from '../../integration/controller/controller-process.ts';
 import { FakeNodes } from '../../integration/controller/fake-nodes.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
-import { eventually, NEVER } from '../../support/mysqld-sandbox.ts';
+import { eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../../manifests/', import.meta.url));
 const NAMESPACE = 'shop';

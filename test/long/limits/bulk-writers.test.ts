@@ -10,9 +10,9 @@ import { findMemoryCgroup } from '../../../agent/src/config/memory-cgroup.ts';
 import { memoryGuard } from '../../../agent/src/features/memory/memory-guard.ts';
 import { spareMib } from '../../../lib/api/src/my-cnf/memory.ts';
 import { isV2 } from '../../nodes/control-groups.ts';
-import { outcomeOf, WIDE_TABLE } from '../../support/large-queries.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
+import { outcomeOf, WIDE_TABLE } from '../../support/workloads/large-queries.ts';
 
 const MIB = 2 ** 20;
 const WRITERS = 32;

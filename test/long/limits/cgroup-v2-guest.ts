@@ -10,9 +10,14 @@ import { after, afterEach, before, test } from 'node:test';
 import { MEMBER_PORTS } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { outOfMemory } from '../../../controller/src/kinds/cluster/status/out-of-memory.ts';
-import { groupConcat, jsonAggregate, outcomeOf, WIDE_TABLE } from '../../support/large-queries.ts';
-import { createConnection } from '../../support/mysql2.ts';
+import { createConnection } from '../../support/mysql/mysql2.ts';
 import { waiting } from '../../support/wait.ts';
+import {
+  groupConcat,
+  jsonAggregate,
+  outcomeOf,
+  WIDE_TABLE,
+} from '../../support/workloads/large-queries.ts';
 
 const MIB = 2 ** 20;
 const eventually = waiting({

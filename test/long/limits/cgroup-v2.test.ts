@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { AGENT_PROGRAMS } from '@radondb/binaries/bundle';
-import { bundleTo } from '../../support/bundle-to.ts';
-import { runInGuest, withoutGuest } from '../../support/guest-kernel.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { makeCertificates } from '../../support/mysqld-sandbox.ts';
+import { bundleTo } from '../../support/install/bundle-to.ts';
+import { runInGuest, withoutGuest } from '../../support/machine/guest-kernel.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { makeCertificates } from '../../support/mysql/mysqld-sandbox.ts';
 
 const run = promisify(execFile);
 const { installation, skip } = await serverOfSeries('9.7');

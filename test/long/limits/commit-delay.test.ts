@@ -6,7 +6,7 @@ import {
   eventually,
   findRealMysqld,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

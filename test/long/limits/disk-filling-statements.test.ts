@@ -9,21 +9,21 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
 import { type Session, Sessions } from '@radondb/mysql/client';
 import { spaceOf } from '@radondb/runtime/files';
+import { binlogRetention } from '../../../agent/src/features/disk-space/binlog-retention.ts';
 import { EMPTY_CLUSTER } from '../../../agent/src/ha/core/cluster-log.ts';
 import { sampleSessions } from '../../../agent/src/ha/mysqld/sql/disk-writers.ts';
-import { binlogRetention } from '../../../agent/src/features/disk-space/binlog-retention.ts';
 import type { TaskContext } from '../../../agent/src/tasks/task.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import mysql, { type Connection } from '../../support/mysql2.ts';
+import { withOwnMounts } from '../../support/machine/own-mounts.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import mysql, { type Connection } from '../../support/mysql/mysql2.ts';
 import {
   eventually,
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
-import { withOwnMounts } from '../../support/own-mounts.ts';
-import { adminOf, answerOf, Sent, statusOf } from '../../support/statement.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf, Sent, statusOf } from '../../support/mysql/statement.ts';
 
 const MIB = 1024 ** 2;
 const servers = { '8.4': await serverOfSeries('8.4'), '9.7': await serverOfSeries('9.7') };

@@ -6,23 +6,23 @@ import { mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { after, before, suite, test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { findMemoryCgroup } from '../../../agent/src/config/memory-cgroup.ts';
-import { endSession } from '../../../agent/src/ha/mysqld/sql/disk-writers.ts';
+import { memoryGuard } from '../../../agent/src/features/memory/memory-guard.ts';
+import { oomKills } from '../../../agent/src/features/memory/oom-kills.ts';
 import {
   isMemoryCounted,
   sampleMemory,
 } from '../../../agent/src/features/memory/session-memory.ts';
-import { memoryGuard } from '../../../agent/src/features/memory/memory-guard.ts';
-import { oomKills } from '../../../agent/src/features/memory/oom-kills.ts';
+import { endSession } from '../../../agent/src/ha/mysqld/sql/disk-writers.ts';
 import { isV2 } from '../../nodes/control-groups.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 import {
   groupConcat,
   jsonAggregate,
   LITERAL,
   outcomeOf,
   WIDE_TABLE,
-} from '../../support/large-queries.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+} from '../../support/workloads/large-queries.ts';
 
 const MIB = 2 ** 20;
 /** mysqld joins the group after its start, so all of this is free. */

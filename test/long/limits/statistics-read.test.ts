@@ -3,7 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { sampleMemory } from '../../../agent/src/features/memory/session-memory.ts';
-import { eventually, findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import {
+  eventually,
+  findRealMysqld,
+  openMysqldSandbox,
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

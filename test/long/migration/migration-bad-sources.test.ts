@@ -4,10 +4,14 @@ import { after, before, beforeEach, describe, it } from 'node:test';
 import { checkSource } from '@radondb/migration/check';
 import { compareServers } from '@radondb/mysql/rows';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
-import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually, NEVER } from '../../support/mysqld-sandbox.ts';
-import { LEDGER, startWriters } from '../../support/transfer-writers.ts';
+import {
+  type BareServer,
+  LIKE_A_MEMBER,
+  startBareServer,
+} from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
+import { LEDGER, startWriters } from '../../support/workloads/transfer-writers.ts';
 
 const newest = await serverOfSeries('9.7');
 const statementsOf = (fix: string) => fix.split('\n').filter((line) => /^[A-Z]{3}.*;$/.test(line));

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareServers } from '@radondb/mysql/rows';
-import { type BareServer, startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
+import { type BareServer, startBareServer } from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const { installation, skip } = await serverOfSeries('8.4');
 const ROWS = 400;

@@ -6,11 +6,15 @@ import { checkSource } from '@radondb/migration/check';
 import { compareServers } from '@radondb/mysql/rows';
 import * as fc from 'fast-check';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
-import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
-import { name, TYPES } from '../../support/column-values.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
-import { LEDGER, startWriters } from '../../support/transfer-writers.ts';
+import {
+  type BareServer,
+  LIKE_A_MEMBER,
+  startBareServer,
+} from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
+import { name, TYPES } from '../../support/workloads/column-values.ts';
+import { LEDGER, startWriters } from '../../support/workloads/transfer-writers.ts';
 
 const seed = Number(process.env['SEED'] ?? 27);
 const newest = await serverOfSeries('9.7');

@@ -10,9 +10,13 @@ import {
   withSessions,
 } from '@radondb/mysql/rows';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
-import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
+import {
+  type BareServer,
+  LIKE_A_MEMBER,
+  startBareServer,
+} from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const ZONE = 'Europe/Berlin';
 const IN_ZONE = { ...process.env, TZ: ZONE };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
-import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 
 const real = await findRealMysqld();
 

@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { imitate, SERVICES } from '../../support/managed-sources.ts';
-import { migrateCheck } from '../../support/migration-check.ts';
-import { SourceServer } from '../../support/migration-source.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { imitate, SERVICES } from '../../support/migration/managed-sources.ts';
+import { migrateCheck } from '../../support/migration/migration-check.ts';
+import { SourceServer } from '../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 
 const { installation, skip } = await serverOfSeries('8.0');
 

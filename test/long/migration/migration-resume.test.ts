@@ -5,10 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { compareServers } from '@radondb/mysql/rows';
 import * as fc from 'fast-check';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
-import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
-import { TYPES } from '../../support/column-values.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { NEVER } from '../../support/mysqld-sandbox.ts';
+import {
+  type BareServer,
+  LIKE_A_MEMBER,
+  startBareServer,
+} from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { NEVER } from '../../support/mysql/mysqld-sandbox.ts';
+import { TYPES } from '../../support/workloads/column-values.ts';
 
 const seed = Number(process.env['SEED'] ?? 38);
 const newest = await serverOfSeries('9.7');

@@ -10,9 +10,13 @@ import { createChannel } from '../../../agent/src/features/migration/source/chan
 import { CrossingStatements } from '../../../agent/src/features/migration/source/crossing-statements.ts';
 import { readDefinitionsStamp } from '../../../agent/src/features/migration/source/definitions-stamp.ts';
 import { copySource } from '../../../lib/migration/src/load/copy-source.ts';
-import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually, NEVER } from '../../support/mysqld-sandbox.ts';
+import {
+  type BareServer,
+  LIKE_A_MEMBER,
+  startBareServer,
+} from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const newest = await serverOfSeries('9.7');
 const ODD = "o'd`d_%\\é";

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { MEMBER_DEFAULTS } from '@radondb/api/my-cnf';
-import { startBareServer } from '../../support/bare-server.ts';
-import { migrateCheck } from '../../support/migration-check.ts';
-import { SourceServer } from '../../support/migration-source.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { migrateCheck } from '../../support/migration/migration-check.ts';
+import { SourceServer } from '../../support/migration/migration-source.ts';
+import { startBareServer } from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 
 async function createSource(t, installation, ...options: string[]) {
   const folder = await mkdtemp(join(tmpdir(), 'radondb-settings-'));

@@ -8,8 +8,8 @@ import { formatGtidSet, parseGtidSet, subtractGtids, unionGtids } from '@radondb
 import { SourceBinlog } from '../../../agent/src/features/migration/source/source-binlog.ts';
 import { SourceReader } from '../../../agent/src/features/migration/source/source-reader.ts';
 import { SourceWrites } from '../../../agent/src/features/migration/source/source-writes.ts';
-import { MIGRATOR, SourceServer } from '../../support/migration-source.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { MIGRATOR, SourceServer } from '../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 
 const OURS = '00000000-0000-4000-8000-000000000001';
 const BEAT = 'REPLACE INTO mysql.heartbeat VALUES (1, RAND() * 1e9);';

@@ -5,9 +5,9 @@ import { Sessions } from '@radondb/mysql/client';
 import { Sampler } from '../../../agent/src/features/history/sampler.ts';
 import { activityOf } from '../../../cli/src/top/activity.ts';
 import { takeSample } from '../../../cli/src/top/sample.ts';
-import { startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually } from '../../support/mysqld-sandbox.ts';
+import { startBareServer } from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually } from '../../support/mysql/mysqld-sandbox.ts';
 
 for (const series of ['8.4', '9.7'] as const) {
   const { installation, skip } = await serverOfSeries(series);

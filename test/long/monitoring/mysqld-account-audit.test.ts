@@ -5,14 +5,14 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CREATE_POLICY_TABLE, POLICY_TABLE } from '@radondb/mysql/accounts';
 import { Sessions } from '@radondb/mysql/client';
-import { standardOutput } from '../../../agent/src/standard-output.ts';
-import { readQueryLogs } from '../../../agent/src/features/logs/query-logs.ts';
 import { accountAuditOf } from '../../../agent/src/features/logs/account-audit.ts';
 import { auditAccounts } from '../../../agent/src/features/logs/audit-accounts.ts';
+import { readQueryLogs } from '../../../agent/src/features/logs/query-logs.ts';
 import { capQueryLogs, rotateQueryLogs } from '../../../agent/src/features/logs/rotate-logs.ts';
 import { shipQueryLogs } from '../../../agent/src/features/logs/ship-logs.ts';
-import mysql from '../../support/mysql2.ts';
-import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { standardOutput } from '../../../agent/src/standard-output.ts';
+import mysql from '../../support/mysql/mysql2.ts';
+import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 import { waiting } from '../../support/wait.ts';
 
 const ALICE = 'alice~1';

@@ -8,18 +8,18 @@ import { activityHandlers } from '../../../agent/src/features/sessions/handlers.
 import { findApplierBlockers } from '../../../agent/src/ha/mysqld/sql/applier-blockers.ts';
 import { activityOf } from '../../../cli/src/top/activity.ts';
 import { sampleOf } from '../../../cli/src/top/sample.ts';
-import { DISCONNECTED } from '../../support/disconnected.ts';
 import {
   type InterposedSandbox,
   noInterposedSandbox,
   openInterposedSandbox,
-} from '../../support/interposed-sandbox.ts';
+} from '../../support/faults/interposed-sandbox.ts';
+import { DISCONNECTED } from '../../support/mysql/disconnected.ts';
 import {
   DEADLINE_MS,
   eventually,
   NEVER,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 /** The deadline that the agent gives its liveness write. */
 const STALLED_MS = 5_000;

@@ -15,7 +15,7 @@ import {
   findRealMysqld,
   NEVER,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 /** For an unknown user, MySQL picks a random plugin, and may pick one that is not loaded. */
 const REFUSED_LOGIN = {

@@ -1,8 +1,8 @@
 /** The tests that kill a server under a writer would hang if this did not hold. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { startBareServer } from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 
 const { installation, skip } = await serverOfSeries('9.7');
 

@@ -6,9 +6,9 @@ import {
   type InterposedSandbox,
   openInterposedSandbox,
   noInterposedSandbox as skip,
-} from '../../support/interposed-sandbox.ts';
-import { eventually, type SandboxMember } from '../../support/mysqld-sandbox.ts';
-import { adminOf, Sent, statusOf } from '../../support/statement.ts';
+} from '../../support/faults/interposed-sandbox.ts';
+import { eventually, type SandboxMember } from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, Sent, statusOf } from '../../support/mysql/statement.ts';
 
 const DAY_MS = 86_400_000;
 

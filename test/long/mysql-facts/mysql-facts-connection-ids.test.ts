@@ -1,9 +1,9 @@
 /** docs/design/mysql-facts.md: no setting gives a server its own range of connection IDs. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
-import { adminOf, answerOf } from '../../support/statement.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf } from '../../support/mysql/statement.ts';
 
 const CHOSEN = 100_000_000;
 

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
-import { DISCONNECTED } from '../../support/disconnected.ts';
-import { type Connection, createConnection } from '../../support/mysql2.ts';
+import { type SlowLogin, slowLogin } from '../../support/faults/slow-login.ts';
+import { DISCONNECTED } from '../../support/mysql/disconnected.ts';
+import { type Connection, createConnection } from '../../support/mysql/mysql2.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -11,9 +12,8 @@ import {
   type MysqldSandbox,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
-import { type SlowLogin, slowLogin } from '../../support/slow-login.ts';
-import { adminOf, answerOf, Sent, statusOf } from '../../support/statement.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf, Sent, statusOf } from '../../support/mysql/statement.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -1,9 +1,14 @@
 /** The two foreign key modes of MySQL 9.7, which `innodb_native_foreign_keys` selects. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { type BareServer, startBareServer } from '../../support/bare-server.ts';
-import { CASCADE_ROWS, CASCADE_TABLES, cascades, replaceParent } from '../../support/cascades.ts';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { type BareServer, startBareServer } from '../../support/mysql/bare-server.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
+import {
+  CASCADE_ROWS,
+  CASCADE_TABLES,
+  cascades,
+  replaceParent,
+} from '../../support/workloads/cascades.ts';
 
 const found = await findRealMysqld();
 const skip =

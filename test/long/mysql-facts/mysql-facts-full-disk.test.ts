@@ -6,9 +6,9 @@ import {
   type InterposedSandbox,
   openInterposedSandbox,
   noInterposedSandbox as skip,
-} from '../../support/interposed-sandbox.ts';
-import { DEADLINE_MS, eventually, type SandboxMember } from '../../support/mysqld-sandbox.ts';
-import { adminOf, answerOf, Sent } from '../../support/statement.ts';
+} from '../../support/faults/interposed-sandbox.ts';
+import { DEADLINE_MS, eventually, type SandboxMember } from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf, Sent } from '../../support/mysql/statement.ts';
 
 describe('a server whose disk is full', { skip }, () => {
   let world: InterposedSandbox;

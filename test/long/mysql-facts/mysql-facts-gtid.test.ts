@@ -11,9 +11,9 @@ import {
 } from '@radondb/api';
 import * as fc from 'fast-check';
 import type { RowDataPacket } from 'mysql2/promise';
-import { findRealMysqld, openMysqldSandbox } from '../../support/mysqld-sandbox.ts';
+import { findRealMysqld, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf } from '../../support/mysql/statement.ts';
 import { testSeed } from '../../support/seed.ts';
-import { adminOf } from '../../support/statement.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 import {
   DEADLINE_MS,
   eventually,
   type MysqldSandbox,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
-import { adminOf, answerOf, Sent, statusOf } from '../../support/statement.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf, Sent, statusOf } from '../../support/mysql/statement.ts';
 
 const servers = { '8.4': await serverOfSeries('8.4'), '9.7': await serverOfSeries('9.7') };
 const COUNT = 'SELECT COUNT(*) FROM shop.t';

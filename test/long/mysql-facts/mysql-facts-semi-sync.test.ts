@@ -13,8 +13,8 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
-import { adminOf, answerOf, Sent, statusOf } from '../../support/statement.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, answerOf, Sent, statusOf } from '../../support/mysql/statement.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -9,7 +9,7 @@ import {
   findRealMysqld,
   NEVER,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 /** How the clone plugin fails when the donor is named by an IPv6 address. */
 const ER_CLONE_SYS_CONFIG = /3869/;

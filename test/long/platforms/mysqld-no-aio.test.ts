@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { initializeServer, lacksNativeAio, withPrivateServer } from '@radondb/mysql/server';
 import { compile } from '../../chaos/compile.ts';
-import { noInterposedSandbox } from '../../support/interposed-sandbox.ts';
-import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../support/radondb-command.ts';
+import { DemoCluster } from '../../support/cluster/radondb-command.ts';
+import { noInterposedSandbox } from '../../support/faults/interposed-sandbox.ts';
+import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 describe('without native asynchronous I/O', { skip: noInterposedSandbox }, () => {
   let [directory, library] = ['', ''];

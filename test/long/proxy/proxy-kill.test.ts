@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { basicLogin, logIn, readPacket, send } from '@radondb/proxy/protocol';
-import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { eventually, findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 import { ask, LIMITED, ProxiedPair } from '../../support/proxy/pair.ts';
 
 const found = await findRealMysqld();

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { eventually, findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 import { ask, LIMITED, ProxiedPair } from '../../support/proxy/pair.ts';
 
 const found = await findRealMysqld();

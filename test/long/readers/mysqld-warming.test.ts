@@ -7,8 +7,8 @@ import { keyOf } from '../../../agent/src/features/warming/core/warming.ts';
 import { IndexCursor, readSources } from '../../../agent/src/features/warming/index-cursor.ts';
 import { readHotTables, readLocalPages } from '../../../agent/src/features/warming/survey.ts';
 import { Warmer } from '../../../agent/src/features/warming/warmer.ts';
-import { startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { startBareServer } from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 
 const ROWS = 6_000;
 const ODD = '`Odd ``é#p#/.x`';

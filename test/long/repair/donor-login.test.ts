@@ -6,8 +6,8 @@ import {
   findRealMysqld,
   NEVER,
   openMysqldSandbox,
-} from '../../support/mysqld-sandbox.ts';
-import { adminOf, statusOf } from '../../support/statement.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
+import { adminOf, statusOf } from '../../support/mysql/statement.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

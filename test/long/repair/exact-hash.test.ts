@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { exactHash } from '@radondb/mysql/rows';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { openSingleServer } from '../../support/single-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { openSingleServer } from '../../support/mysql/single-server.ts';
 
 /** Each pair prints alike inside a JSON document. */
 const ALIKE = [

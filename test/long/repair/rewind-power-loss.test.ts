@@ -10,9 +10,9 @@ import { forgetRewind } from '../../../agent/src/ha/mysqld/files/rewind.ts';
 import { type Random, seededRandom } from '../../checker/random.ts';
 import { type Load, VolatilePrimary } from '../../rewind/volatile-primary.ts';
 import { KINDS } from '../../rewind/writer.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { enterMountNamespace } from '../../support/faults/volatile-disk.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 import { testSeed } from '../../support/seed.ts';
-import { enterMountNamespace } from '../../support/volatile-disk.ts';
 
 const cannotMount = enterMountNamespace();
 const SEED = testSeed('REWIND_SEED');

@@ -15,7 +15,7 @@ import {
   type MysqldSandbox,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../support/seed.ts';
 
 const found = await findRealMysqld();

@@ -8,7 +8,7 @@ import {
   type InterposedSandbox,
   noInterposedSandbox,
   openInterposedSandbox,
-} from '../../support/interposed-sandbox.ts';
+} from '../../support/faults/interposed-sandbox.ts';
 
 const LIMIT_MS = 5_000;
 

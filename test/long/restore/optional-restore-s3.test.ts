@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withSource } from '@radondb/backup/restore';
 import { startsEmpty } from '../../../agent/src/features/backup/restore/empty-start.ts';
-import { startMinio, withoutMinio } from '../../support/minio.ts';
+import { startMinio, withoutMinio } from '../../support/backup/minio.ts';
 
 test('only a bucket that can be listed counts as empty', { skip: withoutMinio }, async (t) => {
   const minio = await startMinio();

@@ -7,9 +7,9 @@ import { restorePointOf } from '@radondb/api';
 import { writeRecord } from '@radondb/backup/backups';
 import { readPlan, withRestoredData } from '@radondb/backup/restore';
 import { LEAST_REPLAY_BYTES } from '../../../lib/backup/src/restore/replay-size.ts';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
-import { contentOf, ordinarySql } from '../../support/ordinary-sql.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
+import { contentOf, ordinarySql } from '../../support/workloads/ordinary-sql.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -12,8 +12,13 @@ import {
   readReplaySettings,
   withPrivateServer,
 } from '@radondb/mysql/server';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { DEADLINE_MS, eventually, findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import {
+  DEADLINE_MS,
+  eventually,
+  findRealMysqld,
+  NEVER,
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

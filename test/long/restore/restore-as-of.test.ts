@@ -11,9 +11,9 @@ import { runCli } from '../../../cli/test/run-cli.ts';
 import { forEachConcurrently } from '../../../lib/backup/src/archiver/catalog.ts';
 import { retain } from '../../../lib/backup/src/job/retain.ts';
 import { s3Of } from '../../../lib/backup/test/backups/versioning.ts';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { startMinio, withoutMinio } from '../../support/minio.ts';
-import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { startMinio, withoutMinio } from '../../support/backup/minio.ts';
+import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const Bucket = 'locked';

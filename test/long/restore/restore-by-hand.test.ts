@@ -10,8 +10,8 @@ import { backupFolder, timelineFolder } from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { findOnPath } from '@radondb/binaries';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const tools = await Promise.all(['age', 'zstd', 'jq'].map((it) => findOnPath(it, process.env)));

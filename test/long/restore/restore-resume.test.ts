@@ -8,8 +8,8 @@ import { after, before, describe, it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
 import { writeRecord } from '@radondb/backup/backups';
 import { LEAST_REPLAY_BYTES, readPlan, withRestoredData } from '@radondb/backup/restore';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const KILLED = { code: 'MYSQL_UNREACHABLE' };

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { definerAccount } from '@radondb/mysql/accounts';
 import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
-import { openTransfer } from '../../support/table-transfer.ts';
+import { openTransfer } from '../../support/backup/table-transfer.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const TABLE = { table: ['shop.t'], overwrite: true };

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { TYPES } from '../../support/column-values.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { contentOf, ordinarySql } from '../../support/ordinary-sql.ts';
+import { openTransfer } from '../../support/backup/table-transfer.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 import { testSeed } from '../../support/seed.ts';
-import { openTransfer } from '../../support/table-transfer.ts';
+import { TYPES } from '../../support/workloads/column-values.ts';
+import { contentOf, ordinarySql } from '../../support/workloads/ordinary-sql.ts';
 
 const seed = testSeed();
 const STEPS = 15;

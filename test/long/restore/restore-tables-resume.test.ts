@@ -6,8 +6,8 @@ import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
 import { begin, runRestore, storedRecord } from '../../../lib/transfer/src/tables/index.ts';
 import { Turn } from '../../../lib/transfer/src/tables/turn.ts';
 import { wantedByDatabase, wantedOf } from '../../../lib/transfer/src/tables/wanted.ts';
-import { eventually, findRealMysqld, freeze } from '../../support/mysqld-sandbox.ts';
-import { openTransfer } from '../../support/table-transfer.ts';
+import { openTransfer } from '../../support/backup/table-transfer.ts';
+import { eventually, findRealMysqld, freeze } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const LONG_NAME = 'k'.repeat(64);

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
-import { TYPES } from '../../support/column-values.ts';
-import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { openTransfer } from '../../support/backup/table-transfer.ts';
+import { eventually, findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../support/seed.ts';
-import { openTransfer } from '../../support/table-transfer.ts';
+import { TYPES } from '../../support/workloads/column-values.ts';
 
 const found = await findRealMysqld();
 const seed = testSeed();

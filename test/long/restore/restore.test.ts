@@ -15,8 +15,8 @@ import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { stageData } from '../../../agent/src/features/backup/restore/stage.ts';
 import { verifyBackup } from '../../../lib/backup/src/job/verify.ts';
 import { findStatements } from '../../../lib/backup/src/restore/find.ts';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const identities = [await generateIdentity()];

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { LATEST_DEFAULTS_VERSION, USER_SECTION, withDefaultConfig } from '@radondb/api';
 import { memberMyCnf } from '../../../lib/backup/src/restore/replay-settings.ts';
-import { startBareServer } from '../../support/bare-server.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { startBareServer } from '../../support/mysql/bare-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 
 for (const series of ['8.4', '9.7'] as const) {
   const { installation, skip } = await serverOfSeries(series);

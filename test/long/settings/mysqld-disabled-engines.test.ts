@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { TABLES_OF_DISABLED_ENGINES } from '@radondb/mysql/sql';
 import { disabledEngines } from '../../../agent/src/features/table-checks/disabled-engines.ts';
-import { startBareServer } from '../../support/bare-server.ts';
-import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { startBareServer } from '../../support/mysql/bare-server.ts';
+import { eventually, findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

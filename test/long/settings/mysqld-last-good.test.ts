@@ -15,7 +15,7 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const real = await findRealMysqld();
 const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };

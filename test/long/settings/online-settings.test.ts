@@ -15,14 +15,14 @@ import {
   whyForbidden,
 } from '@radondb/api/my-cnf';
 import { settingChanges } from '../../../agent/src/ha/settings/setting-changes.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 import {
   eventually,
   type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const WAIT_MS = 120_000;
 const EXCEPTIONS = new Set(RESTART_VARIABLES.flatMap(({ names }) => names));

@@ -10,7 +10,6 @@ import { openStore } from '@radondb/backup/store';
 import type { Connection } from 'mysql2/promise';
 import { LinkClient } from '../../../agent/src/ha/sites/client.ts';
 import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
-import { linkedSites, serveTunnels, WRITER } from '../../support/linked-sites.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -19,7 +18,8 @@ import {
   NEVER,
   openMysqldSandbox,
   type SandboxMember,
-} from '../../support/mysqld-sandbox.ts';
+} from '../../support/mysql/mysqld-sandbox.ts';
+import { linkedSites, serveTunnels, WRITER } from '../../support/sites/linked-sites.ts';
 
 const found = await findRealMysqld();
 

@@ -7,9 +7,9 @@ import { searchInPages } from '../../../cli/src/find/pages.ts';
 import { inherit } from '../../../lib/backup/src/archiver/lineage.ts';
 import { findStatements } from '../../../lib/backup/src/restore/find.ts';
 import { readTimeline } from '../../../lib/backup/src/restore/source.ts';
-import { openBackedUpServer } from '../../support/backed-up-server.ts';
-import { TYPES } from '../../support/column-values.ts';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
+import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
+import { TYPES } from '../../support/workloads/column-values.ts';
 
 const found = await findRealMysqld();
 const SESSIONS = [

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { name, TYPES } from '../../support/column-values.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually } from '../../support/mysqld-sandbox.ts';
-import { ordinarySql } from '../../support/ordinary-sql.ts';
+import { openUndoServer } from '../../support/backup/undo-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually } from '../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../support/seed.ts';
-import { openUndoServer } from '../../support/undo-server.ts';
+import { name, TYPES } from '../../support/workloads/column-values.ts';
+import { ordinarySql } from '../../support/workloads/ordinary-sql.ts';
 
 const seed = testSeed();
 const RUNS = Number(process.env['RUNS'] ?? 40);

@@ -1,9 +1,9 @@
 /** An undo leaves the indexes on computed values right, on the primary and on a replica. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { eventually, findRealMysqld } from '../../support/mysqld-sandbox.ts';
-import { stateOf, ZONED } from '../../support/odd-schemas.ts';
-import { openUndoServer } from '../../support/undo-server.ts';
+import { openUndoServer } from '../../support/backup/undo-server.ts';
+import { eventually, findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
+import { stateOf, ZONED } from '../../support/workloads/odd-schemas.ts';
 
 const mysqld = await findRealMysqld();
 const TABLES = ['in_virtual', 'in_stored', 'in_index', 'in_check', 'in_chain'];

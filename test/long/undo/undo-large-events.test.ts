@@ -1,8 +1,8 @@
 /** An undo accepts the same transactions, whatever the size of their row events. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { openUndoServer } from '../../support/undo-server.ts';
+import { openUndoServer } from '../../support/backup/undo-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 
 /** With 4 bytes for each, these fill more than one event of 1 MiB. */
 const ROWS = `WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 529)

@@ -1,9 +1,9 @@
 /** Undoing sets of transactions on tables that others keep writing, on real servers. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { eventually } from '../../support/mysqld-sandbox.ts';
-import { openUndoServer } from '../../support/undo-server.ts';
+import { openUndoServer } from '../../support/backup/undo-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { eventually } from '../../support/mysql/mysqld-sandbox.ts';
 
 const MERGE = { merge: true };
 const SKIP = { merge: true, skipConflicts: true };

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { serverOfSeries } from '../../support/mysql-series.ts';
+import { openUndoServer } from '../../support/backup/undo-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 import { testSeed } from '../../support/seed.ts';
-import { openUndoServer } from '../../support/undo-server.ts';
 
 const MERGE = { merge: true };
 const SKIP = { merge: true, skipConflicts: true };

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { UndoKeeper } from '../../../agent/src/features/undo/keeper.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { DEADLINE_MS, eventually, NEVER } from '../../support/mysqld-sandbox.ts';
-import { openUndoServer } from '../../support/undo-server.ts';
+import { openUndoServer } from '../../support/backup/undo-server.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import { DEADLINE_MS, eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
 const ORIGINAL = '1,a 2,b 3,c';
 const ACCIDENT = "UPDATE t SET v = CONCAT(v, 'x')";

@@ -7,11 +7,15 @@ import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { KNOWN_VARIABLES, NEW_IN_9 } from '@radondb/api/my-cnf';
 import { Sessions } from '@radondb/mysql/client';
-import { InstalledSeries } from '../../../agent/src/ha/mysqld/installed-series.ts';
 import { openTables } from '../../../agent/src/features/upgrade-check/open-tables.ts';
 import { precheck } from '../../../agent/src/features/upgrade-check/precheck.ts';
-import { serverOfSeries } from '../../support/mysql-series.ts';
-import { NEVER, openMysqldSandbox, type SandboxMember } from '../../support/mysqld-sandbox.ts';
+import { InstalledSeries } from '../../../agent/src/ha/mysqld/installed-series.ts';
+import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
+import {
+  NEVER,
+  openMysqldSandbox,
+  type SandboxMember,
+} from '../../support/mysql/mysqld-sandbox.ts';
 
 const [older, newer] = [await serverOfSeries('8.4'), await serverOfSeries('9.7')];
 

@@ -1,7 +1,7 @@
 /** What applications and their administrators do and expect. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { addressOf, until } from '../../support/site.ts';
+import { addressOf, until } from '../../support/sites/site.ts';
 import type { Action } from '../plan.ts';
 import { WAIT } from './operations.ts';
 

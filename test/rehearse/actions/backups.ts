@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { conditionOf, Refusal, type Site, until } from '../../support/site.ts';
+import { conditionOf, Refusal, type Site, until } from '../../support/sites/site.ts';
 import { isNotIn } from '../ledger.ts';
 import { idsOf } from '../load.ts';
 import type { Action, Situation, Turn } from '../plan.ts';

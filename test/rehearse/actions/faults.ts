@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processesOf } from '../../chaos/process-check.ts';
-import { addressOf, type Site, until } from '../../support/site.ts';
+import { addressOf, type Site, until } from '../../support/sites/site.ts';
 import type { Action, Turn } from '../plan.ts';
 
 const BOTH = ['mysqld', 'agent'] as const;

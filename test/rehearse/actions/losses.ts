@@ -1,6 +1,6 @@
 /** Objects and volumes that are deleted by accident. */
 import assert from 'node:assert/strict';
-import { conditionOf, manifest, type Site, until } from '../../support/site.ts';
+import { conditionOf, manifest, type Site, until } from '../../support/sites/site.ts';
 import { isNotIn } from '../ledger.ts';
 import type { Action, Situation } from '../plan.ts';
 import { deleteCluster } from './backups.ts';

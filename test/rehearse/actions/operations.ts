@@ -1,7 +1,7 @@
 /** Planned operations and changes of size. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { holds, until } from '../../support/site.ts';
+import { holds, until } from '../../support/sites/site.ts';
 import type { Action, Situation, Turn } from '../plan.ts';
 import { memberOf } from './faults.ts';
 

@@ -1,7 +1,7 @@
 /** Good and bad settings, certificates, passwords and accounts. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { conditionOf, holds, Refusal, until } from '../../support/site.ts';
+import { conditionOf, holds, Refusal, until } from '../../support/sites/site.ts';
 import type { Action } from '../plan.ts';
 import { WAIT } from './operations.ts';
 

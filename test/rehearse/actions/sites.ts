@@ -1,6 +1,6 @@
 /** Switches, promotions and faults of a pair of sites. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addressOf, Refusal, until } from '../../support/site.ts';
+import { addressOf, Refusal, until } from '../../support/sites/site.ts';
 import { isIn } from '../ledger.ts';
 import { idsOf } from '../load.ts';
 import type { Action, Situation, Turn } from '../plan.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { CLI } from '../single-server.ts';
+import { CLI } from '../mysql/single-server.ts';
 
 /** Runs `radondb dashboard ARGS` until `stop`, which sends Ctrl-C and returns the exit code. */
 export async function startDashboard(args) {

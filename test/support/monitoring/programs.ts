@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { findOnPath } from '@radondb/binaries';
-import { eventually } from '../mysqld-sandbox.ts';
+import { eventually } from '../mysql/mysqld-sandbox.ts';
 
 /** The `skip` option of a test that needs these Debian programs: false when all are installed. */
 export async function skipWithout(...programs) {

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { parse, stringify } from 'yaml';
-import { freePorts } from '../ports.ts';
+import { freePorts } from '../machine/ports.ts';
 import { ROOT } from './alert-cases.ts';
 import { startServer } from './programs.ts';
 

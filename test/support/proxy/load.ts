@@ -1,5 +1,5 @@
 /** Clients that ask again as soon as they have an answer. */
-import mysql, { type Connection } from '../mysql2.ts';
+import mysql, { type Connection } from '../mysql/mysql2.ts';
 
 export interface Login {
   readonly host: string;

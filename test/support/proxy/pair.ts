@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseInspectSessionsAnswer, parseLocateSessionAnswer } from '@radondb/api/agent-protocol';
 import { createProxy, RouteTable } from '@radondb/proxy';
 import { SessionQueries } from '../../../agent/src/ha/proxy/server-queries.ts';
-import mysql from '../mysql2.ts';
-import { eventually, NEVER, openMysqldSandbox } from '../mysqld-sandbox.ts';
+import mysql from '../mysql/mysql2.ts';
+import { eventually, NEVER, openMysqldSandbox } from '../mysql/mysqld-sandbox.ts';
 
 /** Like a MysqlUser, it may use one schema and cannot read performance_schema. */
 export const LIMITED = { user: 'limited', password: 'pä ss\'"\\' };

@@ -6,8 +6,8 @@ import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import mysql from '../mysql2.ts';
-import { findRealMysqld, openMysqldSandbox, type SandboxMember } from '../mysqld-sandbox.ts';
+import mysql from '../mysql/mysql2.ts';
+import { findRealMysqld, openMysqldSandbox, type SandboxMember } from '../mysql/mysqld-sandbox.ts';
 import { openTap, type Recorded } from './tap.ts';
 
 const FOLDER = fileURLToPath(

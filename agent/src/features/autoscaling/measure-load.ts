@@ -5,9 +5,9 @@ import { isNotOperatorSql } from '@radondb/api/v1';
 import { only } from '@radondb/mysql/client';
 import { tickOrThrow } from '@radondb/runtime';
 import { untilEnabled } from '../../config/until-enabled.ts';
-import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from './core/load.ts';
 import { isClient } from '../../ha/mysqld/sql/observe.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
+import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from './core/load.ts';
 
 const INTERVAL_MS = 1_000;
 const QUERY_MS = 30_000;

@@ -20,13 +20,13 @@ import {
 } from '@radondb/api/gtid';
 import { BackupError } from '@radondb/backup';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
-import { chooseDonor, laggingDonor, settlement } from './core/backup-source.ts';
 import { currentPrimaryship, noOpsOf, type Primaryship } from '../../ha/core/cluster-log.ts';
-import { ensureBackupAccount } from '../../ha/mysqld/accounts/backup-account.ts';
 import type { MemberContext, Needs } from '../../ha/member/context.ts';
+import { readWatermark } from '../../ha/member/primary/watermark.ts';
 import { noOpsDue } from '../../ha/member/replication/no-ops.ts';
 import { servingEpoch } from '../../ha/member/roles.ts';
-import { readWatermark } from '../../ha/member/primary/watermark.ts';
+import { ensureBackupAccount } from '../../ha/mysqld/accounts/backup-account.ts';
+import { chooseDonor, laggingDonor, settlement } from './core/backup-source.ts';
 
 const FRESH_MS = 2_000;
 const ACCOUNT_MS = 10_000;

@@ -4,7 +4,6 @@ import { timelineFolder } from '@radondb/api/backup';
 import type { GtidSet } from '@radondb/api/gtid';
 import { readBinlogAccounts } from '@radondb/mysql/accounts';
 import { anySignal, messageOf, tickOrThrow } from '@radondb/runtime';
-import type { EndpointInput, FromEndpoint, OtherMember, ToEndpoint } from './messages.ts';
 import { untilEnabled } from '../../config/until-enabled.ts';
 import {
   type Consumers,
@@ -20,10 +19,11 @@ import {
 } from '../../ha/core/binlog-consumers.ts';
 import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
 import { readConsumers, writeConsumers } from '../../ha/disk/binlog-consumers-file.ts';
-import { binlogAccount } from './binlog-account.ts';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
-import { type RunningWorker, startWorker } from '../../workers/start-worker.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { type RunningWorker, startWorker } from '../../workers/start-worker.ts';
+import { binlogAccount } from './binlog-account.ts';
+import type { EndpointInput, FromEndpoint, OtherMember, ToEndpoint } from './messages.ts';
 
 const INTERVAL_MS = 500;
 const RESTART_MS = 5_000;

@@ -21,11 +21,11 @@ import { retainedAfter } from '../../ha/core/clone.ts';
 import { type FillingSpace, lowBelowBytes } from '../../ha/core/disk-space.ts';
 import { FillRate } from '../../ha/core/fill-rate.ts';
 import { readConsumers } from '../../ha/disk/binlog-consumers-file.ts';
-import { endConsumerDumps } from '../change-data-capture/binlog-account.ts';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
-import { archiverInput, primaryArchive } from '../backup/archive/archive-input.ts';
-import { StatementGuard } from './statement-guard.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { archiverInput, primaryArchive } from '../backup/archive/archive-input.ts';
+import { endConsumerDumps } from '../change-data-capture/binlog-account.ts';
+import { StatementGuard } from './statement-guard.ts';
 
 const INTERVAL_MS = 2_000;
 /** The interval while free space is less than `SHORT_FACTOR` times the warning threshold. */

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { type Finding, formatBytes } from '@radondb/api';
 import { nameList, tickOrThrow } from '@radondb/runtime';
 import { nullIfMissing, readJson, removeDurably } from '@radondb/runtime/files';
-import { evidenceBytes, evidenceToRemove, type SavedEvidence } from './core/evidence-retention.ts';
 import { MANIFEST } from '../../ha/mysqld/files/evidence.ts';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { evidenceBytes, evidenceToRemove, type SavedEvidence } from './core/evidence-retention.ts';
 
 const INTERVAL_MS = 60_000;
 /** A raft log holds no rows. */

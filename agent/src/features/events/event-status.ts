@@ -4,11 +4,11 @@ import { escapeControls } from '@radondb/api/logs';
 import { isPassing, type WriteSession } from '@radondb/mysql/accounts';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import { nameList, tickOrThrow } from '@radondb/runtime';
+import { mysqldLayout } from '../../ha/mysqld/layout.ts';
+import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 import { EventKeeper, type EventSources, type UnrestoredEvent } from './event-keeper.ts';
 import { readKnownStates } from './event-store.ts';
 import { loggedStatements } from './logged-statements.ts';
-import { mysqldLayout } from '../../ha/mysqld/layout.ts';
-import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 
 const INTERVAL_MS = 2_000;
 const STATEMENT_MS = 15_000;

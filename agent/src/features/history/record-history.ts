@@ -1,10 +1,10 @@
 /** Records the load history, unless `spec.monitoring.history` is false. See docs/design/history.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tick } from '@radondb/runtime';
-import { HistoryFiles, historyFolder } from './files.ts';
-import { HistoryWriter } from './writer.ts';
-import { Recorder, SAMPLE_MS } from './recorder.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
+import { HistoryFiles, historyFolder } from './files.ts';
+import { Recorder, SAMPLE_MS } from './recorder.ts';
+import { HistoryWriter } from './writer.ts';
 
 /** A stalled disk must not delay the agent's shutdown. */
 const CLOSE_MS = 1_000;

@@ -3,9 +3,9 @@ import { endOf, LONGEST_SAMPLE_MS, MINUTE_MS, type ServerEvent } from '@radondb/
 import { messageOf } from '@radondb/runtime';
 import { procFileReader } from '@radondb/runtime/files';
 import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
+import type { TaskContext } from '../../tasks/task.ts';
 import { Sampler } from './sampler.ts';
 import type { HistoryWriter } from './writer.ts';
-import type { TaskContext } from '../../tasks/task.ts';
 
 export const SAMPLE_MS = 2_000;
 /** The interval after a minute without an active session. */

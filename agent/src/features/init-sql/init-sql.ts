@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { aborted } from '@radondb/runtime';
 import { outgoingAddress } from '../../config/local-address.ts';
 import { podEnvironment, readCredentials } from '../../config/pod-settings.ts';
+import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { startWorker } from '../../workers/start-worker.ts';
+import type { InitSqlInput } from './init-sql.worker.ts';
 import { readProgress } from './progress.ts';
 import { digestOf } from './run-script.ts';
-import type { InitSqlInput } from './init-sql.worker.ts';
-import { startWorker } from '../../workers/start-worker.ts';
-import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 
 const POLL_MS = 1_000;
 const MISSING = 'Waiting for the script: its ConfigMap, Secret or key does not exist.';

@@ -5,17 +5,17 @@ import type { Session } from '@radondb/mysql/client';
 import { tickOrThrow } from '@radondb/runtime';
 import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
 import { isStandby } from '../../ha/core/site.ts';
-import { Batcher } from './batch.ts';
-import { LEVELS } from './record.ts';
+import { ignoreServerDown } from '../../tasks/server-down.ts';
+import type { BackgroundTask, MemberView } from '../../tasks/task.ts';
 import {
   type AccountAudit,
   type AuditedAccount,
   accountAuditOf,
   LINGER_MS,
 } from './account-audit.ts';
-import { ignoreServerDown } from '../../tasks/server-down.ts';
+import { Batcher } from './batch.ts';
+import { LEVELS } from './record.ts';
 import { DROPPED, originOf, writerOf } from './ship-logs.ts';
-import type { BackgroundTask, MemberView } from '../../tasks/task.ts';
 
 const EVERY_MS = 1_000;
 /** The log is a file, so a reader that is restarted within this time misses nothing. */

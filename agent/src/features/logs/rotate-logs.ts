@@ -5,13 +5,13 @@ import type { LogSettings } from '@radondb/api/logs';
 import { MysqlStatementError, only, type Session } from '@radondb/mysql/client';
 import { anySignal, tickOrThrow } from '@radondb/runtime';
 import { untilEnabled } from '../../config/until-enabled.ts';
+import { ignoreServerDown } from '../../tasks/server-down.ts';
+import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { accountAuditOf } from './account-audit.ts';
 import { statIfExists } from './file-tail.ts';
 import { type LogTable, tableFiles } from './log-files.ts';
 import { countUnread } from './query-logs.ts';
-import { accountAuditOf } from './account-audit.ts';
-import { ignoreServerDown } from '../../tasks/server-down.ts';
 import { DROPPED, originOf, writerOf } from './ship-logs.ts';
-import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 
 const ROTATE_BYTES = 16 * 1024 ** 2;
 const CAP_BYTES = 128 * 1024 ** 2;

@@ -4,16 +4,16 @@ import { DEFAULT_LOG_SETTINGS, LOG_TYPES, type LogSettings } from '@radondb/api/
 import { endSessions, listSessions } from '@radondb/mysql/accounts';
 import { anySignal, pause, tick } from '@radondb/runtime';
 import { untilEnabled } from '../../config/until-enabled.ts';
+import { standardOutput } from '../../standard-output.ts';
+import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { startWorker } from '../../workers/start-worker.ts';
+import { type AuditedAccounts, accountAuditOf } from './account-audit.ts';
 import { type Batch, Batcher, BatchWriter } from './batch.ts';
 import { errorRecord, isShown, parseErrorLines } from './error-log.ts';
 import { FileTail } from './file-tail.ts';
 import { errorLogFiles } from './log-files.ts';
-import { standardOutput } from '../../standard-output.ts';
 import type { QueryLogsRequest, ReaderState } from './query-logs.ts';
 import type { LogOrigin } from './record.ts';
-import { type AuditedAccounts, accountAuditOf } from './account-audit.ts';
-import { startWorker } from '../../workers/start-worker.ts';
-import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 
 const EVERY_MS = 250;
 /** While the error log has no new lines. */

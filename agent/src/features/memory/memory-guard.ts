@@ -4,10 +4,10 @@ import type { Session } from '@radondb/mysql/client';
 import { messageOf, tick } from '@radondb/runtime';
 import { findMemoryCgroup, type MemoryCgroup } from '../../config/memory-cgroup.ts';
 import { untilEnabled } from '../../config/until-enabled.ts';
-import { MemoryUsage } from './core/memory-usage.ts';
 import { endSession } from '../../ha/mysqld/sql/disk-writers.ts';
-import { isMemoryCounted, sampleMemory } from './session-memory.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { MemoryUsage } from './core/memory-usage.ts';
+import { isMemoryCounted, sampleMemory } from './session-memory.ts';
 
 /** One query can allocate a gigabyte in a second. */
 const ROUND_MS = { withoutClients: 500, steady: 100, growing: 20 } as const;

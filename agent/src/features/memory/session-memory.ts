@@ -1,7 +1,7 @@
 /** Reads how much memory the client sessions and the buffer pool use. */
 import type { Session } from '@radondb/mysql/client';
-import { isPlainWrite, type MemorySample } from './core/memory-usage.ts';
 import { IS_CLIENT, IS_COMMITTING } from '../../ha/mysqld/sql/disk-writers.ts';
+import { isPlainWrite, type MemorySample } from './core/memory-usage.ts';
 
 const MOST_SESSIONS = 256;
 

@@ -11,10 +11,10 @@ import { applierAccounts, importAccounts } from '@radondb/migration/accounts';
 import { DROP_CHECKPOINTS } from '@radondb/migration/checkpoints';
 import type { MigrationInput } from '@radondb/migration/worker';
 import { messageOf } from '@radondb/runtime';
-import { describeFinding, problemOfCheck, progressOf } from './source/problems.ts';
-import { SourceReader } from './source/source-reader.ts';
 import type { MysqldSql } from '../../ha/ports.ts';
 import { startWorker } from '../../workers/start-worker.ts';
+import { describeFinding, problemOfCheck, progressOf } from './source/problems.ts';
+import { SourceReader } from './source/source-reader.ts';
 import type { MigrationContext } from './state.ts';
 import { targetFacts, targetLogin } from './target.ts';
 

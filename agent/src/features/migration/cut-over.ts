@@ -5,11 +5,11 @@ import { cutOverStatements, readImported } from '@radondb/migration/accounts';
 import { messageOf } from '@radondb/runtime';
 import { noOpsOf } from '../../ha/core/cluster-log.ts';
 import { type SourceFacts, whyNotFinal, whyStillChanging } from '../../ha/core/migration.ts';
-import { SourceBinlog } from './source/source-binlog.ts';
-import type { SourceReader } from './source/source-reader.ts';
 import type { Needs } from '../../ha/member/context.ts';
 import { proposeChange } from '../../ha/member/site/change.ts';
 import { majorityExecutes } from '../../ha/member/site/peer.ts';
+import { SourceBinlog } from './source/source-binlog.ts';
+import type { SourceReader } from './source/source-reader.ts';
 import type { MigrationContext } from './state.ts';
 import { targetFacts } from './target.ts';
 

@@ -7,9 +7,9 @@ import { readAccountsWithoutLogin } from '@radondb/migration/accounts';
 import { checkSettings } from '@radondb/migration/check';
 import type { MigrationInput } from '@radondb/migration/worker';
 import { messageOf } from '@radondb/runtime';
+import { startWorker } from '../../workers/start-worker.ts';
 import { describeFinding, problemOfCheck } from './source/problems.ts';
 import type { SourceReader } from './source/source-reader.ts';
-import { startWorker } from '../../workers/start-worker.ts';
 import type { MigrationContext } from './state.ts';
 import { targetFacts } from './target.ts';
 

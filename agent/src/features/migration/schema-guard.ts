@@ -5,11 +5,11 @@ import { type SchemaSelection, selectionKey } from '@radondb/api/v1';
 import { readCopiedSelection } from '@radondb/migration/accounts';
 import type { WriteSession } from '@radondb/mysql/accounts';
 import { quote } from '@radondb/mysql/client';
+import type { Needs } from '../../ha/member/context.ts';
+import type { MysqlObservation } from '../../ha/ports.ts';
 import { classifyApplierFailure } from './source/channel-filter.ts';
 import { CrossingStatements } from './source/crossing-statements.ts';
 import { START_AGAIN } from './source/problems.ts';
-import type { MysqlObservation } from '../../ha/ports.ts';
-import type { Needs } from '../../ha/member/context.ts';
 
 const STATEMENTS_MS = 10_000;
 /** Error 3030 is that of workers that waited to commit behind the one that failed. */

@@ -4,8 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MigrationSettings } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '@radondb/mysql/client';
-import { createChannel, restartReceiver } from './source/channel.ts';
 import type { Needs } from '../../ha/member/context.ts';
+import { createChannel, restartReceiver } from './source/channel.ts';
 
 const STATEMENTS_MS = 10_000;
 const DRAIN_MS = 10_000;

@@ -2,10 +2,10 @@
 
 import { readFile } from 'node:fs/promises';
 import type { ServerLogin } from '@radondb/mysql/client';
-import { builtInCharacterSet } from './built-in-character-set.ts';
+import type { Needs } from '../../ha/member/context.ts';
 import { replicaAccounts } from '../../ha/mysqld/accounts/replica-accounts.ts';
 import { linkUser } from '../../ha/site-ports.ts';
-import type { Needs } from '../../ha/member/context.ts';
+import { builtInCharacterSet } from './built-in-character-set.ts';
 import type { MigrationContext } from './state.ts';
 
 export function targetLogin({ config, credentials }: Needs<'config' | 'credentials'>): ServerLogin {

@@ -3,8 +3,8 @@ import type { Comparison, MigrationSettings } from '@radondb/api/agent-protocol'
 import type { CompareMessage, MigrationInput } from '@radondb/migration/worker';
 import { anySignal } from '@radondb/runtime';
 import type { Compared, Verified } from '../../ha/core/migration.ts';
-import { differencesOf, progressOf } from './source/problems.ts';
 import { startWorker } from '../../workers/start-worker.ts';
+import { differencesOf, progressOf } from './source/problems.ts';
 import type { MigrationContext } from './state.ts';
 import { targetLogin } from './target.ts';
 

@@ -2,12 +2,12 @@
 import { type GtidSet, isEmptyGtids, parseGtidSet } from '@radondb/api';
 import { type ServerLogin, SqlError } from '@radondb/mysql/client';
 import { messageOf } from '@radondb/runtime';
+import { servingEpoch } from '../../ha/member/roles.ts';
 import { addressOf } from './source/channel.ts';
 import { findingOfUse } from './source/problems.ts';
 import { SourceBinlog } from './source/source-binlog.ts';
 import { readerOf, type SourceReader } from './source/source-reader.ts';
 import { SourceWrites } from './source/source-writes.ts';
-import { servingEpoch } from '../../ha/member/roles.ts';
 import type { MigrationContext } from './state.ts';
 
 const ER_SERVER_SHUTDOWN = 1053;

@@ -1,11 +1,11 @@
 /** Reports the sessions that block the applier, and closes them before the replica exceeds `maxLag`. */
 import type { Finding } from '@radondb/api';
 import { tick } from '@radondb/runtime';
-import { ApplierProgress, blockerStep } from './core/blocked-applier.ts';
 import { delayOf, isReader } from '../../ha/core/cluster-log.ts';
 import { type Blocker, findApplierBlockers } from '../../ha/mysqld/sql/applier-blockers.ts';
 import { endSession } from '../../ha/mysqld/sql/disk-writers.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
+import { ApplierProgress, blockerStep } from './core/blocked-applier.ts';
 
 /** The period of the observations, so that an idle agent gets no additional wake-up. */
 const ROUND_MS = 500;

@@ -2,11 +2,11 @@
 import { isKillableSql, readPolicies } from '@radondb/mysql/accounts';
 import { readActivity } from '@radondb/mysql/activity';
 import { Turn } from '@radondb/runtime';
-import { historyFolder, readHistoryFiles } from '../history/files.ts';
+import type { Needs } from '../../ha/member/context.ts';
+import { endSession } from '../../ha/mysqld/sql/disk-writers.ts';
 import type { AgentHandlers } from '../../http/agent-api.ts';
 import { ApiFailureError } from '../../http/api-failure.ts';
-import { endSession } from '../../ha/mysqld/sql/disk-writers.ts';
-import type { Needs } from '../../ha/member/context.ts';
+import { historyFolder, readHistoryFiles } from '../history/files.ts';
 
 const QUERY_MS = 10_000;
 

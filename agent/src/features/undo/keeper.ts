@@ -7,10 +7,10 @@ import { type Logger, messageOf, timeoutSignal } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
 import { SupersededError } from '../../ha/member/superseded-error.ts';
-import { applierAccount } from './applier-account.ts';
-import { DROP_UNDO_TABLES } from './undo-tables.ts';
 import { startWorker } from '../../workers/start-worker.ts';
+import { applierAccount } from './applier-account.ts';
 import type { UndoInput } from './undo.worker.ts';
+import { DROP_UNDO_TABLES } from './undo-tables.ts';
 
 interface UndoParts {
   readonly config: Pick<AgentConfig, 'listen' | 'directory' | 'clusterId' | 'reservedPercent'>;

@@ -9,8 +9,8 @@ import { escapeControls } from '@radondb/api/logs';
 import { only, type Session } from '@radondb/mysql/client';
 import { isUserSchema } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
-import { GainedKeys } from './gained-keys.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
+import { GainedKeys } from './gained-keys.ts';
 
 const INTERVAL_MS = 10_000;
 /** The counters miss DDL in prepared statements and stored routines. */

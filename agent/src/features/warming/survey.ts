@@ -8,9 +8,9 @@ import { isNotOperatorSql } from '@radondb/api/v1';
 import { isUserSchema } from '@radondb/mysql/sql';
 import type { Clock } from '@radondb/runtime';
 import { timeoutSignal } from '@radondb/runtime';
-import { type CachedTable, hotTablesOf, surveyPauseMs } from './core/warming.ts';
 import { isClient } from '../../ha/mysqld/sql/observe.ts';
 import type { MysqldSql } from '../../ha/ports.ts';
+import { type CachedTable, hotTablesOf, surveyPauseMs } from './core/warming.ts';
 
 export const SURVEY_MS = 20_000;
 const MAX_TABLES = 5_000;

@@ -4,10 +4,10 @@ import type { HotTable } from '@radondb/api/agent-protocol';
 import type { Session } from '@radondb/mysql/client';
 import { messageOf, tickOrThrow } from '@radondb/runtime';
 import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
+import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 import { pauseMsAfter, surveyPauseMs } from './core/warming.ts';
 import { WARMING_SESSION } from './survey.ts';
 import { Warmer } from './warmer.ts';
-import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 
 const IDLE_MS = 1_000;
 const MAX_LAG_MS = 500;

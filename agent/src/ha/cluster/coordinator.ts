@@ -23,9 +23,9 @@ import { Isolation } from '../core/isolation.ts';
 import type { SiteIdentity } from '../core/site.ts';
 import { PAUSES_WINDOW_MS } from '../core/stalled-primary.ts';
 import { isPromotionProgressing } from '../core/time-to-open.ts';
-import type { EventLoopMonitor } from './event-loop.ts';
 import type { RaftStatus } from '../ports.ts';
 import { type ClusterStop, clusterStopOf } from './cluster-stop.ts';
+import type { EventLoopMonitor } from './event-loop.ts';
 import type { HealthTable } from './health-table.ts';
 import { type CollectionDeps, PromiseCollection } from './promise-collection.ts';
 

@@ -3,11 +3,11 @@ import type { HeldVolume } from '@radondb/api/agent-protocol';
 import { RouteTable } from '@radondb/proxy';
 import { type Logger, messageOf } from '@radondb/runtime';
 import type { AgentConfig } from '../../config/agent-config.ts';
-import { memberFileIn, readRecord } from '../disk/member-file.ts';
-import { whyUnsound } from '../disk/snapshot-volume.ts';
 import { createAgentApi } from '../../http/agent-api.ts';
 import { listenHttp, listenHttps } from '../../http/listen.ts';
 import { createMetricsApp } from '../../http/metrics-app.ts';
+import { memberFileIn, readRecord } from '../disk/member-file.ts';
+import { whyUnsound } from '../disk/snapshot-volume.ts';
 import { historyOf } from '../mysqld/files/pre-recovery-disk.ts';
 import type { MysqldServer } from '../ports.ts';
 

@@ -1,15 +1,15 @@
 /** The ports and the state that the parts of a member share. See README.md in this folder. */
 import type { Disconnections } from '@radondb/proxy';
 import type { Clock, Logger } from '@radondb/runtime';
+import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { HealthTable } from '../cluster/health-table.ts';
 import type { Lease } from '../cluster/lease.ts';
-import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import type { MemberFile } from '../disk/member-file.ts';
 import type { LoginCheck } from '../logins/login-check.ts';
-import type { MysqldServer, Peers } from '../ports.ts';
 import type { InstalledSeries } from '../mysqld/installed-series.ts';
+import type { MysqldServer, Peers } from '../ports.ts';
 import type { Findings } from './findings.ts';
 import type { ObservedState } from './health/state.ts';
 import type { LongWork } from './long-work.ts';

@@ -1,10 +1,11 @@
 /** Creates the owner of each piece of a member's state. */
+
+import { type MigrationContext, MigrationState } from '../../features/migration/state.ts';
 import type { ControlledMysqld } from '../ports.ts';
 import type { MemberContext } from './context.ts';
 import { Findings } from './findings.ts';
 import { ObservedState } from './health/state.ts';
 import { LongWork } from './long-work.ts';
-import { type MigrationContext, MigrationState } from '../../features/migration/state.ts';
 import { PrimaryState } from './primary/state.ts';
 import { RepairRequests } from './repair/requests.ts';
 import { ReplicaState } from './replica/state.ts';

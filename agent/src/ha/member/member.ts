@@ -14,16 +14,16 @@ import {
 } from '@radondb/api';
 import type { RebuildRequest, SilenceRequest } from '@radondb/api/agent-protocol';
 import { aborted, assertNever, Bell, backoffMs, codeOf, messageOf, Turn } from '@radondb/runtime';
+import { copyFromSource } from '../../features/migration/copy.ts';
+import type { MigrationContext } from '../../features/migration/state.ts';
 import { stepDuringCopy } from '../core/clone.ts';
 import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
 import { isMigrating, isStandby, peerOf } from '../core/site.ts';
+import { importChangedAccounts } from './election/import-accounts.ts';
 import { answerPromise, makePromise } from './election/promise.ts';
 import { acceptClients, prepareEpoch, proposeOpen } from './election/promote.ts';
 import { stopAcknowledging } from './membership/stop-acknowledging.ts';
-import { copyFromSource } from '../../features/migration/copy.ts';
-import { importChangedAccounts } from './election/import-accounts.ts';
-import type { MigrationContext } from '../../features/migration/state.ts';
 import { endPause, pausePrimary } from './primary/lost-lease.ts';
 import {
   applyReadOnly,

@@ -2,9 +2,9 @@
 
 import { type MemberReport, seriesDiffer, seriesOf } from '@radondb/api';
 import { Sessions } from '@radondb/mysql/client';
+import { UpgradeChecks } from '../../features/upgrade-check/checks.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { ELECTION_PATIENCE_MS, neededSeries, whyNotSwitchTo } from '../core/series.ts';
-import { UpgradeChecks } from '../../features/upgrade-check/checks.ts';
 import type { Needs } from './context.ts';
 
 const CHECK_MS = 3_600_000;

@@ -2,8 +2,8 @@
 import { randomUUID } from 'node:crypto';
 import { type GtidSet, gtidsOfUuid, unionGtids } from '@radondb/api';
 import { readServerUuid } from '../mysqld/files/disk-content.ts';
-import { mysqldLayout } from '../mysqld/layout.ts';
 import { renewServerUuid } from '../mysqld/files/rewind.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
 import type { Needs } from './context.ts';
 
 const KEPT = 12;

@@ -8,6 +8,7 @@ import { type Logger, Turn, timeoutSignal } from '@radondb/runtime';
 import { exists, removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
+import { accountAuditOf } from '../../features/logs/account-audit.ts';
 import type {
   AdapterKillReason,
   ControlledMysqld,
@@ -20,24 +21,17 @@ import type {
   RewindOutcome,
 } from '../ports.ts';
 import { linkUser } from '../site-ports.ts';
-import { accountAuditOf } from '../../features/logs/account-audit.ts';
-import { createDataFolder, emptyTemporary, takeOverFolders } from './clone/data-folders.ts';
-import { previousFolders, setAside, swapIn } from './files/data-swap.ts';
-import { DiskActivity } from './process/disk-activity.ts';
-import { readDiskContent } from './files/disk-content.ts';
-import { MysqldStateError, RewindFailedError } from './errors.ts';
-import { saveEvidence } from './files/evidence.ts';
-import { isClosing } from './process/external-shutdown.ts';
-import { prepareHashing } from './process/hashing.ts';
 import { removeInitFile } from './accounts/init-file.ts';
-import { type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
-import { loadData } from './clone/load.ts';
 import { withLocalAccounts } from './accounts/local-accounts.ts';
+import { createDataFolder, emptyTemporary, takeOverFolders } from './clone/data-folders.ts';
+import { loadData } from './clone/load.ts';
+import { stageClone } from './clone/stage-clone.ts';
+import { MysqldStateError, RewindFailedError } from './errors.ts';
+import { previousFolders, setAside, swapIn } from './files/data-swap.ts';
+import { readDiskContent } from './files/disk-content.ts';
+import { saveEvidence } from './files/evidence.ts';
 import { logArgs, repairLogTables } from './files/log-tables.ts';
-import { listRelayLog } from './process/missing-relay-log.ts';
-import { MysqldSqlAdapter } from './sql/mysqld-sql.ts';
 import { NoOpFinder } from './files/no-op-finder.ts';
-import { isExitingProcess, isStoppedProcess } from './process/process-state.ts';
 import { RelayWriteback } from './files/relay-writeback.ts';
 import {
   failRewind,
@@ -47,16 +41,22 @@ import {
   renewServerUuid,
   rewindBinlog,
 } from './files/rewind.ts';
+import { StartMarker } from './files/start-marker.ts';
+import { syncLogs } from './files/sync-logs.ts';
+import { type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
+import { DiskActivity } from './process/disk-activity.ts';
+import { isClosing } from './process/external-shutdown.ts';
+import { prepareHashing } from './process/hashing.ts';
+import { listRelayLog } from './process/missing-relay-log.ts';
+import { isExitingProcess, isStoppedProcess } from './process/process-state.ts';
 import { checkRewound } from './process/rewind-check.ts';
 import { schedulerArgs, startArgs } from './process/server-args.ts';
 import { ServerLog } from './process/server-log.ts';
-import { stageClone } from './clone/stage-clone.ts';
 import { newestRelayed, reportRecovery } from './process/start-checks.ts';
 import { type StartGuard, UNGUARDED } from './process/start-guard.ts';
-import { StartMarker } from './files/start-marker.ts';
 import { StrictRelayLog } from './process/strict-relay-log.ts';
-import { syncLogs } from './files/sync-logs.ts';
 import { prepareTimeZones } from './process/time-zones.ts';
+import { MysqldSqlAdapter } from './sql/mysqld-sql.ts';
 
 /** How long a start may go without progress. The caller's signal ends it earlier. */
 const START_MS = 600_000;

@@ -13,11 +13,11 @@ import { MysqlUnreachableError, Sessions } from '@radondb/mysql/client';
 import { anySignal, type Clock, type Logger, messageOf } from '@radondb/runtime';
 import { exists, writeFileDurably } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
+import { startWorker } from '../../workers/start-worker.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { Applier } from '../site-ports.ts';
-import { startWorker } from '../../workers/start-worker.ts';
-import type { CatchUpInput, CatchUpProgress, CatchUpResult } from './site-catch-up.worker.ts';
 import { replayServer } from './replay-server.ts';
+import type { CatchUpInput, CatchUpProgress, CatchUpResult } from './site-catch-up.worker.ts';
 
 /** How long the outcome of an attempt is reported. */
 const REPORT_MS = 30_000;

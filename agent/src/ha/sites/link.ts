@@ -16,9 +16,10 @@ import {
 } from '@radondb/api/agent-protocol';
 import { type ServerLogin, Sessions } from '@radondb/mysql/client';
 import { type Clock, type Logger, messageOf, tick } from '@radondb/runtime';
-import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
+import type { MemberView } from '../../tasks/task.ts';
+import type { AddressBook } from '../cluster/address-book.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import type { Promotion } from '../core/site-step.ts';
 import { SITE_VERIFY_USER, verifyAccount } from '../mysqld/accounts/verify-account.ts';
@@ -31,7 +32,6 @@ import {
   type TunnelTarget,
   type WriterId,
 } from '../site-ports.ts';
-import type { MemberView } from '../../tasks/task.ts';
 import { ArchiveFallback } from './archive-fallback.ts';
 import { ArchiveKey } from './archive-key.ts';
 import { LinkClient } from './client.ts';

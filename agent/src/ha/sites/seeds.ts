@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { ARCHIVE_KEY_FILE } from '@radondb/api';
 import type { LinkFacts, SiteAnswer, SiteRequest } from '@radondb/api/agent-protocol';
 import { codeOf } from '@radondb/runtime';
+import { startWorker } from '../../workers/start-worker.ts';
 import type { CloneProgress, ReplicationSource } from '../ports.ts';
 import type { SeedOrder, SiteDonor, SiteSeeds, TunnelTarget } from '../site-ports.ts';
-import { startWorker } from '../../workers/start-worker.ts';
 import type { FallbackParts } from './archive-fallback.ts';
 import type { SeedInput, SeedProgress } from './site-seed.worker.ts';
 

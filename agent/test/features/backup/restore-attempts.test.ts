@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { aFolder } from '../../../../lib/backup/test/archiver/an-archive.ts';
-import { restoreLayout } from '../../../src/ha/mysqld/files/restored-folders.ts';
 import { RestoreKeeper } from '../../../src/features/backup/restore/keeper.ts';
+import { restoreLayout } from '../../../src/ha/mysqld/files/restored-folders.ts';
 
 const log = { info: () => {}, warn: () => {}, error: () => {} };
 const IN_PLACE = { id: 'r1', clusterId: 'c' };

@@ -5,13 +5,13 @@ import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { LEAST_REPLAY_BYTES } from '@radondb/backup/restore';
 import { aFolder } from '../../../../lib/backup/test/archiver/an-archive.ts';
-import { isDiskAtRisk, isSpaceShort } from '../../../src/ha/core/binlog-purge.ts';
-import { classifySpace } from '../../../src/ha/core/disk-space.ts';
 import { freeMemoryBytes } from '../../../src/features/backup/restore/free-memory.ts';
 import {
   jobServerMemory,
   withResourceLimits,
 } from '../../../src/features/backup/restore/resource-limits.ts';
+import { isDiskAtRisk, isSpaceShort } from '../../../src/ha/core/binlog-purge.ts';
+import { classifySpace } from '../../../src/ha/core/disk-space.ts';
 
 const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const { signal } = new AbortController();

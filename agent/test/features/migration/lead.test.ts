@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EMPTY_GTIDS, parseGtidSet } from '@radondb/api';
+import { leadMigration } from '../../../src/features/migration/lead.ts';
+import { SourceReader } from '../../../src/features/migration/source/source-reader.ts';
+import { MigrationState } from '../../../src/features/migration/state.ts';
 import { applyEntry, EMPTY_CLUSTER } from '../../../src/ha/core/cluster-log.ts';
 import { decodeEntry, encodeEntry } from '../../../src/ha/core/entry-codec.ts';
 import { MIGRATING } from '../../../src/ha/core/migration.ts';
 import { Findings } from '../../../src/ha/member/findings.ts';
-import { leadMigration } from '../../../src/features/migration/lead.ts';
-import { MigrationState } from '../../../src/features/migration/state.ts';
 import { PrimaryState } from '../../../src/ha/member/primary/state.ts';
-import { SourceReader } from '../../../src/features/migration/source/source-reader.ts';
 
 const gtids = (numbers: string) => parseGtidSet(`00000000-0000-4000-8000-000000000001:${numbers}`);
 

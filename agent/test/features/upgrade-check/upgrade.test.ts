@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql';
 import * as fc from 'fast-check';
-import { CheckedConfig } from '../../../src/ha/settings/checked-config.ts';
 import { UpgradeChecks } from '../../../src/features/upgrade-check/checks.ts';
 import { InstalledSeries } from '../../../src/ha/mysqld/installed-series.ts';
+import { CheckedConfig } from '../../../src/ha/settings/checked-config.ts';
 
 const codeOf = (text, mode = '') => splitProgram(text, mode).code;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EMPTY_CLUSTER } from '../../../src/ha/core/cluster-log.ts';
 import { Verifier } from '../../../src/features/verify/verifier.ts';
+import { EMPTY_CLUSTER } from '../../../src/ha/core/cluster-log.ts';
 
 /** Its CA file is missing, so a comparison fails at once, as it does when mysqld has died. */
 function aVerifier(member = 'demo-0') {

@@ -4,8 +4,8 @@ import { suite, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MemberError } from '@radondb/agent-client';
 import { MysqlStatementError } from '@radondb/mysql/client';
-import { warmPool } from '../../../src/features/warming/warm-pool.ts';
 import { hotTablesHandler } from '../../../src/features/warming/survey.ts';
+import { warmPool } from '../../../src/features/warming/warm-pool.ts';
 import { Warmer } from '../../../src/features/warming/warmer.ts';
 
 const TABLE = { schema: 'db', name: 't', isPartition: false, indexes: ['PRIMARY'] };

@@ -11,9 +11,9 @@ import {
 } from '@radondb/api';
 import { pause, timeoutSignal } from '@radondb/runtime';
 import { virtualTime } from '../../../../test/support/virtual-time.ts';
+import { HA_TIMES } from '../../../src/config/agent-config.ts';
 import { Coordinator } from '../../../src/ha/cluster/coordinator.ts';
 import { HealthTable } from '../../../src/ha/cluster/health-table.ts';
-import { HA_TIMES } from '../../../src/config/agent-config.ts';
 import { decodeEntry } from '../../../src/ha/core/entry-codec.ts';
 import { LivenessProbe } from '../../../src/ha/member/health/liveness.ts';
 import { describeMember } from '../../../src/ha/member/report/describe.ts';

@@ -7,11 +7,11 @@ import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { findOnPath } from '@radondb/binaries';
 import type { RowDataPacket } from 'mysql2/promise';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const [ansible] = await findOnPath('ansible-playbook', process.env);

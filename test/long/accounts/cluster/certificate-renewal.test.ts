@@ -7,11 +7,11 @@ import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
 import { releasedRoot } from '../../../compatibility/released.ts';
 import { apiCall } from '../../../integration/controller/api-call.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { plainCertificate } from '../../../support/corporate-ca.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;
@@ -136,7 +136,7 @@ test('a self-signed certificate, and then one from a CA', { skip }, async (whole
 
 test('a copy under another name accepts client certificates', { skip }, async (t) => {
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
-  const manifest = join(import.meta.dirname, '../../../support/one-voter.yaml');
+  const manifest = join(import.meta.dirname, '../../../support/cluster/one-voter.yaml');
   const secret = plainCertificate(NAMES, { issuer: root });
   const { api, bundle, conditionOf } = await start(t, demo, secret, '--file', manifest);
   const spec = { clusterRef: { name: 'demo' }, tls: { subject: '/CN=web' } };

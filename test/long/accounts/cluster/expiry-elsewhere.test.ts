@@ -1,14 +1,14 @@
 /** An account also expires where no MysqlUser and no primary can lock it. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { DISCONNECTED } from '../../../support/disconnected.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
-import { firstMember, query } from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { DISCONNECTED } from '../../../support/mysql/disconnected.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { firstMember, query } from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 const PASSWORD = 'Test-pw-12345';

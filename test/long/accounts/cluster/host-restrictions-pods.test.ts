@@ -1,5 +1,5 @@
 import { it } from 'node:test';
-import { assertScenariosPass, skip } from '../../../support/pods-run.ts';
+import { assertScenariosPass, skip } from '../../../support/cluster/pods-run.ts';
 
 it('host restrictions hold through the proxies of pods', { skip }, async () => {
   await assertScenariosPass(['host restrictions']);

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { admits } from '@radondb/api';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { accountFrom, connectFrom, PASSWORD } from '../../../support/login-from.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { accountFrom, connectFrom, PASSWORD } from '../../../support/mysql/login-from.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const [NEAR, FAR] = ['127.0.0.1', '127.0.0.9'];

@@ -8,10 +8,10 @@ import { applyUserDefaults } from '@radondb/api';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
 import { passwordHashOf } from '@radondb/mysql/accounts';
 import { parse } from 'yaml';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const PASSWORD = 'Test-pw-12345';

@@ -7,13 +7,13 @@ import { after, before, describe, it } from 'node:test';
 import { connect } from 'node:tls';
 import { MEMBER_PORTS } from '@radondb/api';
 import type { ConnectionOptions } from 'mysql2/promise';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { corporateCertificate } from '../../../support/corporate-ca.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
 import { whyNoControlPlane } from '../../../support/kube/find.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : await whyNoControlPlane();

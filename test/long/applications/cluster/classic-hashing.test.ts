@@ -4,11 +4,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query, SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { command, query as siteQuery } from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query, SHOP_USER, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { command, query as siteQuery } from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const [older, { skip }] = [await serverOfSeries('8.4'), await serverOfSeries('9.7')];
 const OF_A = /0cc175b9c0f1b6a831c399e269772661/;

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_USERS } from '@radondb/kube/resources';
 import { parse } from 'yaml';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { clusterOf } from '../../../support/migration-demo.ts';
-import { query } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import mysql from '../../../support/mysql2.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { clusterOf } from '../../../support/migration/migration-demo.ts';
+import { query } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
 
 const { skip } = await serverOfSeries('9.7');
 const GUIDE = new URL('../../../../docs/guides/applications.md', import.meta.url);

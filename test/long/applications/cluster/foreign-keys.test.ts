@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { releasedRoot, THIRD_RELEASE } from '../../../compatibility/released.ts';
+import { findArchived } from '../../../support/backup/restore-demo.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { addressOf, conditionOf, Site, until } from '../../../support/sites/site.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 import {
   CASCADE_ROWS,
   CASCADE_TABLES,
   cascades,
   replaceParent,
-} from '../../../support/cascades.ts';
-import { clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived } from '../../../support/restore-demo.ts';
-import { addressOf, conditionOf, Site, until } from '../../../support/site.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+} from '../../../support/workloads/cascades.ts';
 
 const { installation, skip } = await serverOfSeries('9.7');
 const DEFAULTS = { settings: 'default' } as const;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const sql = `CREATE TABLE steps (id INT AUTO_INCREMENT PRIMARY KEY, step VARCHAR(10), author TEXT);
 INSERT INTO steps (step, author) VALUES ('first', CURRENT_USER());

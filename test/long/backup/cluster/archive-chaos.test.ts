@@ -22,8 +22,8 @@ import { writeManifest } from '../../../chaos/manifest.ts';
 import { MysqlDatabase } from '../../../chaos/mysql-database.ts';
 import { INITIAL_BALANCE } from '../../../chaos/runner.ts';
 import { judge, violations } from '../../../checker/verdict.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld, NEVER } from '../../../support/mysqld-sandbox.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld, NEVER } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const KEPT = process.env['ARCHIVE_CHAOS_FOLDER'];

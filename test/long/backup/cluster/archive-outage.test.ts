@@ -8,8 +8,8 @@ import { containsGtids, EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
 import { followArchive, readArchive } from '@radondb/backup/archiver';
 import { Document, parse } from 'yaml';
 import { VolumeStore } from '../../../../lib/backup/src/store/volume-store.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const SAMPLE = new URL('../../../../manifests/samples/cluster.yaml', import.meta.url);

@@ -7,10 +7,10 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, growTables } from '../../../support/restore-demo.ts';
+import { findArchived, growTables } from '../../../support/backup/restore-demo.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const MEGABYTES = Number(process.env['RADONDB_TEST_MEGABYTES'] ?? 400);

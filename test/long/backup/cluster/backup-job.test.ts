@@ -4,10 +4,10 @@ import { after, before, describe, it } from 'node:test';
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { openStore } from '@radondb/backup/store';
 import { listBackups } from '../../../../lib/backup/src/backups/catalog.ts';
-import { backupJobsOf } from '../../../support/backup-job.ts';
-import { type Minio, startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { backupJobsOf } from '../../../support/backup/backup-job.ts';
+import { type Minio, startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { pino } from 'pino';
 import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { releasedRoot } from '../../../compatibility/released.ts';
-import { backupJobsOf } from '../../../support/backup-job.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { backupJobsOf } from '../../../support/backup/backup-job.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;
@@ -18,7 +18,7 @@ test('members with the released agent get format 1, which they restore', { skip 
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   t.after(() => demo.close());
   demo.main = join(await releasedRoot(), 'cli/src/main.ts');
-  const manifest = join(import.meta.dirname, '../../../support/one-voter.yaml');
+  const manifest = join(import.meta.dirname, '../../../support/cluster/one-voter.yaml');
   await demo.ok('up', '--detach', '--timeout', '180s', '--file', manifest);
   await demo.sql('CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (7)');
 

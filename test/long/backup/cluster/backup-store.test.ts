@@ -7,10 +7,10 @@ import { fileURLToPath } from 'node:url';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
 import { enableVersioning } from '../../../../lib/backup/test/backups/versioning.ts';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster, type Ended } from '../../../support/radondb-command.ts';
-import { startWithBackup } from '../../../support/restore-demo.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { DemoCluster, type Ended } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const PLUGIN = fileURLToPath(new URL('../../../../cli/src/kubectl.ts', import.meta.url));

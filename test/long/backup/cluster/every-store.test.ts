@@ -11,11 +11,11 @@ import { withAccess } from '../../../../cli/src/kube/with-access.ts';
 import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT, releasedRoot } from '../../../compatibility/released.ts';
 import { pidOf } from '../../../compatibility/upgrade-cluster.ts';
-import { startAzurite, startFakeGcs } from '../../../support/cloud-stores.ts';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
+import { startAzurite, startFakeGcs } from '../../../support/backup/cloud-stores.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const DEMO = { namespace: 'default', name: 'demo' };

@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { openStore } from '@radondb/backup/store';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { readObject } from '../../../../lib/backup/src/store/store.ts';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { startOnBucket } from '../../../support/restore-demo.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { startOnBucket } from '../../../support/backup/restore-demo.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { startOnBucket, withApi } from '../../../support/restore-demo.ts';
-import { BULK, copyUpTo } from '../../../support/second-store.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { startOnBucket, withApi } from '../../../support/backup/restore-demo.ts';
+import { BULK, copyUpTo } from '../../../support/backup/second-store.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : withoutMinio;

@@ -7,11 +7,11 @@ import { LOCAL_STORE } from '@radondb/api';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { withApi } from '../../../support/restore-demo.ts';
-import { BULK, copyUpTo } from '../../../support/second-store.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { withApi } from '../../../support/backup/restore-demo.ts';
+import { BULK, copyUpTo } from '../../../support/backup/second-store.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import { eventually } from '../../../support/wait.ts';
 
 const found = await findRealMysqld();

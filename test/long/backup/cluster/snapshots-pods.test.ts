@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { withoutMinio } from '../../../support/minio.ts';
-import { skip as withoutNodes } from '../../../support/pods-run.ts';
+import { withoutMinio } from '../../../support/backup/minio.ts';
+import { skip as withoutNodes } from '../../../support/cluster/pods-run.ts';
 
 test('in real pods, a snapshot seeds members and is restored to a point in time', {
   skip: withoutNodes || withoutMinio,

@@ -9,10 +9,10 @@ import {
   binlogUser,
   untilBinlogEndpointListens,
   upWithBinlogEndpoint,
-} from '../../../support/binlog-cluster.ts';
-import { consume } from '../../../support/binlog-consumer.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+} from '../../../support/binlog/binlog-cluster.ts';
+import { consume } from '../../../support/binlog/binlog-consumer.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 /** Less than twice the free space that counts as low. */
 const SHORT_BYTES = 180 * 1024 ** 2;

@@ -10,11 +10,11 @@ import {
   binlogUser,
   untilBinlogEndpointListens,
   upWithBinlogEndpoint,
-} from '../../../support/binlog-cluster.ts';
-import { consume } from '../../../support/binlog-consumer.ts';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+} from '../../../support/binlog/binlog-cluster.ts';
+import { consume } from '../../../support/binlog/binlog-consumer.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 /** Each statement fills a binlog file; together they exceed 1% of 1 GiB. */

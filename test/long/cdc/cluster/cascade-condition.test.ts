@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { upWithBinlogEndpoint } from '../../../support/binlog-cluster.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { withApi } from '../../../support/restore-demo.ts';
+import { withApi } from '../../../support/backup/restore-demo.ts';
+import { upWithBinlogEndpoint } from '../../../support/binlog/binlog-cluster.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

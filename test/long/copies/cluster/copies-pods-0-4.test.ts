@@ -1,6 +1,6 @@
 import { test } from 'node:test';
-import { withoutMinio } from '../../../support/minio.ts';
-import { runProgram, skip } from '../../../support/pods-run.ts';
+import { withoutMinio } from '../../../support/backup/minio.ts';
+import { runProgram, skip } from '../../../support/cluster/pods-run.ts';
 
 test('a Velero copy does not disturb members that run the agent of 0.4.0', {
   skip: skip || withoutMinio,

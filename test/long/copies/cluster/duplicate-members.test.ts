@@ -10,10 +10,10 @@ import {
   type LocalMember,
   signalMember,
   snapshotVolume,
-} from '../../../support/member-volumes.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+} from '../../../support/cluster/member-volumes.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 /** 0.4.0, whose agents do not identify their process. */
 const UNIDENTIFIED = '9b2771f131fb3abf34f4e77a5f829f7d8c85b330';

@@ -4,9 +4,9 @@ import { cpSync, globSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { releasedRoot } from '../../../compatibility/released.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { firstCommand, paste } from '../../../support/printed-command.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { firstCommand, paste } from '../../../support/cluster/printed-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;
@@ -39,7 +39,7 @@ async function rolledBack(t, main?: string) {
     return rows.trim().split('\n');
   };
 
-  await up('--file', join(import.meta.dirname, '../../../support/one-voter.yaml'));
+  await up('--file', join(import.meta.dirname, '../../../support/cluster/one-voter.yaml'));
   await demo.sql('CREATE TABLE t (id VARCHAR(9) PRIMARY KEY)');
   await insert('base');
   await demo.ok('backup', 'create', 'demo', '--no-verify');

@@ -5,7 +5,7 @@ import { seededRandom } from '../../../checker/random.ts';
 import { PATHS } from '../../../regression/paths.ts';
 import { problemsOf, runBatch } from '../../../regression/run.ts';
 import { testFiles } from '../../../regression/suite.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
 import { testSeed } from '../../../support/seed.ts';
 
 const FILES = 40;

@@ -4,9 +4,9 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { Json } from '../../../integration/controller/api-call.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { exported, lose } from '../../../support/returned.ts';
-import { conditionOf, holds, manifest, Site, until } from '../../../support/site.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { exported, lose } from '../../../support/kube/returned.ts';
+import { conditionOf, holds, manifest, Site, until } from '../../../support/sites/site.ts';
 
 const ORIGIN = 'radondb.com/origin';
 const clusterRef = { name: 'demo' };

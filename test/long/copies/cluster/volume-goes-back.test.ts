@@ -12,11 +12,11 @@ import {
   putBack,
   signalMember,
   snapshotVolume,
-} from '../../../support/member-volumes.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { addressOf } from '../../../support/site.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+} from '../../../support/cluster/member-volumes.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { addressOf } from '../../../support/sites/site.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const fileOf = ({ local }: LocalMember, path: string) => join(local.dataDir, path);
 const uuidOf = (member: LocalMember) => readFileSync(fileOf(member, 'mysql/auto.cnf'), 'utf8');

@@ -4,9 +4,9 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { query } from '../../../../bench/load/subjects.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { steadyWriter } from '../../../support/steady-writer.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { eventually } from '../../../support/wait.ts';
+import { steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const ROWS = 200_000;
 const PATIENTLY = { withinMs: 600_000, everyMs: 200, retry: true };

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
-const MANIFEST = join(import.meta.dirname, '../../../support/ha-degrade.yaml');
+const MANIFEST = join(import.meta.dirname, '../../../support/cluster/ha-degrade.yaml');
 
 describe('quorumLossPolicy: degrade', { skip }, () => {
   let demo: DemoCluster;

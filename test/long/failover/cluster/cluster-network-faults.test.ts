@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chaos, whyNoNetworkFaults } from '../../../support/chaos-run.ts';
+import { chaos, whyNoNetworkFaults } from '../../../support/cluster/chaos-run.ts';
 import { testSeed } from '../../../support/seed.ts';
 
 const skip = await whyNoNetworkFaults();

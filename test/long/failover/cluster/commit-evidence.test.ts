@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Interposer } from '../../../chaos/interposer.ts';
-import { agentPassword } from '../../../support/agent-login.ts';
-import { noInterposedSandbox } from '../../../support/interposed-sandbox.ts';
-import { addressOf } from '../../../support/migration-demo.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { steadyWriter } from '../../../support/steady-writer.ts';
+import { agentPassword } from '../../../support/cluster/agent-login.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { noInterposedSandbox } from '../../../support/faults/interposed-sandbox.ts';
+import { addressOf } from '../../../support/migration/migration-demo.ts';
+import { steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const COLUMNS = Array.from({ length: 47 }, (_, n) => `c${n}`);
 const INDEXES = Array.from({ length: 32 }, (_, n) => `KEY (${COLUMNS.slice(n, n + 16)})`);

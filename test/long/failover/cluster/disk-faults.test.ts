@@ -8,11 +8,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, MEMBER_PORTS, parseGtidSet } from '@radondb/api';
 import { timeoutSignal } from '@radondb/runtime';
 import { writeManifest } from '../../../chaos/manifest.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { steadyWriter } from '../../../support/steady-writer.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import { eventually } from '../../../support/wait.ts';
+import { steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const NAMES = ['demo-0', 'demo-1', 'demo-2'];
 const WITHIN_MS = 120_000;

@@ -4,14 +4,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { FOURTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
-import { startDrill } from '../../../support/drill.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { startDrill } from '../../../support/cluster/drill.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 
 test('a drill against the operator of 0.3.0 skips only the crash, and is incomplete', async (t) => {
   const demo = new DemoCluster();
   t.after(() => demo.close());
   demo.main = join(await releasedRoot(FOURTH_RELEASE), 'cli/src/main.ts');
-  const manifest = join(import.meta.dirname, '../../../support/one-voter.yaml');
+  const manifest = join(import.meta.dirname, '../../../support/cluster/one-voter.yaml');
   await demo.ok('up', '--detach', '--timeout', '180s', '--file', manifest);
   const file = join(demo.folder, 'shop.yaml');
   const cluster = {

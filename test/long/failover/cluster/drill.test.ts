@@ -6,10 +6,10 @@ import { MysqlConnection } from '@radondb/mysql/checker';
 import { crashPrimary } from '../../../../cli/src/drill/crash.ts';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
 import { silentTerminal } from '../../../../cli/test/run-cli.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { startDrill } from '../../../support/drill.ts';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { startDrill } from '../../../support/cluster/drill.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 
 describe('a local drill', () => {
   const demo = new DemoCluster();

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { withoutBothSeries as skip, startOnOldSeries } from '../../../support/upgraded-demo.ts';
+import {
+  withoutBothSeries as skip,
+  startOnOldSeries,
+} from '../../../support/cluster/upgraded-demo.ts';
 
 /** Pages stay dirty, and a flush of them takes minutes. */
 const config = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { GRAY_FAULTS } from '../../../chaos/fault-plan.ts';
-import { chaos, whyNoNetworkFaults } from '../../../support/chaos-run.ts';
+import { chaos, whyNoNetworkFaults } from '../../../support/cluster/chaos-run.ts';
 import { testSeed } from '../../../support/seed.ts';
 
 const skip = await whyNoNetworkFaults();

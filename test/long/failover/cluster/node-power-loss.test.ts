@@ -6,11 +6,11 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { bootId } from '../../../../local-runtime/src/processes/proc.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
-import { enterMountNamespace, VolatileDisk } from '../../../support/volatile-disk.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { enterMountNamespace, VolatileDisk } from '../../../support/faults/volatile-disk.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const VICTIM = 'demo-0';
 const skip = (await findRealMysqld()).reason ?? enterMountNamespace();

@@ -9,12 +9,12 @@ import { EMPTY_GTIDS, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
 import { followArchive } from '../../../../lib/backup/src/archiver/chain.ts';
 import { TimelineReader } from '../../../../lib/backup/src/archiver/timeline-reader.ts';
 import { openStore } from '../../../../lib/backup/src/store/open-store.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { startWithBackup } from '../../../support/restore-demo.ts';
-import { SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const store = { volume: { claimName: LOCAL_STORE_CLAIM } };

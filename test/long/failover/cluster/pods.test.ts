@@ -1,5 +1,5 @@
 import { it } from 'node:test';
-import { assertScenariosPass, skip } from '../../../support/pods-run.ts';
+import { assertScenariosPass, skip } from '../../../support/cluster/pods-run.ts';
 
 it('a cluster in pods loses no write to killed processes, deleted pods, a lost node or a dead API server', {
   skip,

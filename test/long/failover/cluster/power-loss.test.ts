@@ -10,12 +10,12 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { processesOf } from '../../../chaos/process-check.ts';
-import { keepBlockingSessions } from '../../../support/demo-kubectl.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+import { keepBlockingSessions } from '../../../support/cluster/demo-kubectl.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import { eventually } from '../../../support/wait.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const ROUNDS = Number(process.env['POWER_LOSS_ROUNDS'] ?? 4);
 const WRITERS = 16;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { withoutMinio } from '../../../support/minio.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
+import { withoutMinio } from '../../../support/backup/minio.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
 
 const skip = withoutMinio || (await serverOfSeries('9.7')).skip;
 const PROGRAM = join(import.meta.dirname, '../../../rehearse/main.ts');

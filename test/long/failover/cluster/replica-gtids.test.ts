@@ -1,15 +1,15 @@
 /** Statements that get a GTID on a replica. The tests run in this order. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { adminOf } from '../../../support/agent-login.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived } from '../../../support/restore-demo.ts';
-import { addressOf } from '../../../support/site.ts';
-import { query } from '../../../support/site-user.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { findArchived } from '../../../support/backup/restore-demo.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { addressOf } from '../../../support/sites/site.ts';
+import { query } from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const skip = (await findRealMysqld()).reason ?? false;
 

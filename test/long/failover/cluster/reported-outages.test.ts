@@ -4,9 +4,9 @@ import { after, before, describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { latestOfEachOutage, STABLE_MS } from '@radondb/api/status';
 import { MIN_GAP_MS } from '../../../../agent/src/ha/core/write-gaps.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster, type Status } from '../../../support/radondb-command.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster, type Status } from '../../../support/cluster/radondb-command.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 type Local = NonNullable<NonNullable<Status['members']>[number]['local']>;
 

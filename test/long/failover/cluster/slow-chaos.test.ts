@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { SLOW_FAULTS } from '../../../chaos/fault-plan.ts';
 import { hasCompiler } from '../../../chaos/interposer.ts';
-import { chaos } from '../../../support/chaos-run.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
+import { chaos } from '../../../support/cluster/chaos-run.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../../support/seed.ts';
 
 const skip = (await findRealMysqld()).reason ?? (!hasCompiler() && 'it needs a C compiler');

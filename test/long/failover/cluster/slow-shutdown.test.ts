@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { holdShutdown } from '../../../support/slow-shutdown.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { holdShutdown } from '../../../support/faults/slow-shutdown.ts';
 
 async function start(t: TestContext, spec: object) {
   const demo = new DemoCluster({}, { settings: 'production' });

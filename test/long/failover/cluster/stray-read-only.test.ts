@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { adminOf } from '../../../support/agent-login.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
@@ -16,7 +16,7 @@ test('a primary that is read-only for no reason accepts writes again', { skip },
     'up',
     '--detach',
     '-f',
-    join(import.meta.dirname, '../../../support/one-voter.yaml'),
+    join(import.meta.dirname, '../../../support/cluster/one-voter.yaml'),
   );
   await demo.sql(`CREATE TABLE app.t (id SERIAL PRIMARY KEY);
     CREATE EVENT app.tick ON SCHEDULE EVERY 1 SECOND DO INSERT INTO app.t VALUES ()`);

@@ -1,7 +1,7 @@
 /** Without `--short`, a failover that no fault explains fails the run, as do late reads from an isolated primary. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { chaos, whyNoNetworkFaults } from '../../../support/chaos-run.ts';
+import { chaos, whyNoNetworkFaults } from '../../../support/cluster/chaos-run.ts';
 import { testSeed } from '../../../support/seed.ts';
 
 const skip = await whyNoNetworkFaults();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { moveIn, whyNoLoadTools } from '../../../support/move-in.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
+import { moveIn, whyNoLoadTools } from '../../../support/migration/move-in.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
 
 const server = await serverOfSeries('8.4');
 const skip = server.skip || (await whyNoLoadTools());

@@ -1,6 +1,6 @@
 import { test } from 'node:test';
-import { moveIn, whyNoLoadTools } from '../../../support/move-in.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
+import { moveIn, whyNoLoadTools } from '../../../support/migration/move-in.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const mysqld = await findRealMysqld();
 const skip = 'reason' in mysqld ? mysqld.reason : await whyNoLoadTools();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Installation } from '../../../support/installed-package.ts';
+import { Installation } from '../../../support/install/installed-package.ts';
 
 test('a git URL installs, starts a cluster from any directory, and upgrades', async (t) => {
   const user = new Installation();

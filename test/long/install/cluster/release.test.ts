@@ -16,7 +16,7 @@ import { LOCAL_STORE } from '@radondb/api';
 import { findKubeParts } from '@radondb/binaries';
 import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { LAST_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
-import { Installation, ROOT } from '../../../support/installed-package.ts';
+import { Installation, ROOT } from '../../../support/install/installed-package.ts';
 
 const readJson = (...path) => JSON.parse(readFileSync(join(...path), 'utf8'));
 const { name: PRODUCT, version } = readJson(ROOT, 'package.json');

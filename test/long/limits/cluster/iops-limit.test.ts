@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '../../../checker/random.ts';
-import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { enterMountNamespace } from '../../../support/faults/volatile-disk.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
 import { skipWithout } from '../../../support/monitoring/programs.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../../support/seed.ts';
-import { enterMountNamespace } from '../../../support/volatile-disk.ts';
 
 const skip =
   (await findRealMysqld()).reason ?? ((await skipWithout('bindfs')) || enterMountNamespace());

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MEMBER_PORTS } from '@radondb/api';
-import { adminOf } from '../../../support/agent-login.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { addressOf } from '../../../support/site.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { addressOf } from '../../../support/sites/site.ts';
 
 const skip = (await findRealMysqld()).reason ?? false;
 /** Longer than any limit of a primary, plus the failover delay. */

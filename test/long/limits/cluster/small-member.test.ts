@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { withoutMinio } from '../../../support/minio.ts';
-import { skip as withoutNodes } from '../../../support/pods-run.ts';
+import { withoutMinio } from '../../../support/backup/minio.ts';
+import { skip as withoutNodes } from '../../../support/cluster/pods-run.ts';
 
 test('a member with backups runs sysbench within the limit that MemoryLow advises', {
   skip: withoutNodes || withoutMinio,

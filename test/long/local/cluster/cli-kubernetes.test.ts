@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { describeStep } from '@radondb/api/status';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';
 import { type KubectlResult, kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
 import { installPlugin } from '../../../support/kube/plugin.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
 
 const skip = await whyNoControlPlane();
 

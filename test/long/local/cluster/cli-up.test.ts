@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 
 const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: process.env['RADONDB_LOCAL_BACKUPS'] });
 const { data, eventually } = demo;

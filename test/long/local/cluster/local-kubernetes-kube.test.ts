@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { boxLayout, findHolder, findOrphans } from '@radondb/local-runtime';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { whyNoControlPlane, whyNoLocalControlPlane } from '../../../support/kube/find.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
 import { describeLocalKubernetes } from './local-kubernetes/suite.ts';
 
 const KUBERNETES = ['etcd', 'kube-apiserver', 'kube-controller-manager'];

@@ -6,8 +6,8 @@ import { test } from 'node:test';
 import { findMysqld, findOnPath } from '@radondb/binaries';
 import { aFolder } from '../../../../lib/binaries/test/builders.ts';
 import { aRegistry } from '../../../../lib/binaries/test/registry/loopback.ts';
-import { officialLayers } from '../../../support/official-layout.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { officialLayers } from '../../../support/images/official-layout.ts';
 
 const { root } = await findMysqld({ env: process.env, fetch: 'never' });
 const isDebian = root !== null && existsSync(join(root, 'usr/lib/mysql'));

@@ -1,8 +1,8 @@
 /** `radondb up` on a data folder that has been stopped. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { manifest, Site } from '../../../support/site.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { manifest, Site } from '../../../support/sites/site.ts';
 
 const box = new DemoCluster({}, { settings: 'default' });
 const config = { lower_case_table_names: 1 };

@@ -5,10 +5,10 @@ import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MYSQL_CLUSTERS, MYSQL_USERS } from '@radondb/kube/resources';
 import { parse } from 'yaml';
-import { clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const { skip } = await serverOfSeries('9.7');
 const guide = await readFile(

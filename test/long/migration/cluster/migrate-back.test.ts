@@ -4,10 +4,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
-import { clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query, SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query, SHOP_USER, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const guide = await readFile(
   new URL('../../../../docs/guides/migrate.md', import.meta.url),

@@ -4,12 +4,17 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, it } from 'node:test';
 import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
-import { clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { MIGRATOR, query, SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { exported, lose } from '../../../support/returned.ts';
-import { addressOf, Site } from '../../../support/site.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { exported, lose } from '../../../support/kube/returned.ts';
+import { clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import {
+  MIGRATOR,
+  query,
+  SHOP_USER,
+  SourceServer,
+} from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { addressOf, Site } from '../../../support/sites/site.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const { installation, skip } = await serverOfSeries('9.7');
 

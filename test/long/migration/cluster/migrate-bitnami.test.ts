@@ -6,13 +6,23 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
 import { parse } from 'yaml';
-import { CLUSTER_CHART, objectsOf, runHelm, whyNoHelm } from '../../../support/cluster-chart.ts';
-import { MigrationDemo } from '../../../support/migration-demo.ts';
-import { MIGRATOR, query, SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import mysql from '../../../support/mysql2.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import {
+  CLUSTER_CHART,
+  objectsOf,
+  runHelm,
+  whyNoHelm,
+} from '../../../support/install/cluster-chart.ts';
+import { MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import {
+  MIGRATOR,
+  query,
+  SHOP_USER,
+  SourceServer,
+} from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const { installation, skip } = await serverOfSeries('8.0');
 const guide = await readFile(

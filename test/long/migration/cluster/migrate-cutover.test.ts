@@ -5,9 +5,9 @@ import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MYSQL_USERS } from '@radondb/kube/resources';
-import { clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
+import { clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
 
 const { installation, skip } = await serverOfSeries('8.4');
 const NATIVE = '--mysql-native-password=ON';

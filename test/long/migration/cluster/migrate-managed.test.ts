@@ -1,12 +1,12 @@
 /** Imitated managed services are migrated with the settings that the check prints. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { imitate, SERVICES } from '../../../support/managed-sources.ts';
-import { migrateCheck } from '../../../support/migration-check.ts';
-import { clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query, SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { imitate, SERVICES } from '../../../support/migration/managed-sources.ts';
+import { migrateCheck } from '../../../support/migration/migration-check.ts';
+import { clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query, SHOP_USER, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const [old, next, newest] = await Promise.all(['8.0', '8.4', '9.7'].map(serverOfSeries));
 const options = { skip: old.skip || next.skip || newest.skip };

@@ -4,10 +4,10 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { addressOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { MIGRATOR, query, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { addressOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { MIGRATOR, query, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const NAME = 'old-new';
 const USER = { user: 'radondb_usr', password: 'RadonDB@123' };

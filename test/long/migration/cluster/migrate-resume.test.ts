@@ -4,10 +4,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { SHOP_USER, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const { installation, skip } = await serverOfSeries('8.4');
 

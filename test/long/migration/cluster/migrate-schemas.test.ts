@@ -1,10 +1,10 @@
 /** A cluster migrates chosen schemas, one under a new name, and cannot compare one table at first. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { adminOf } from '../../../support/agent-login.ts';
-import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { MIGRATOR, query, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { MIGRATOR, query, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
 
 const EMPTY = 'CREATE TABLE radondb.unused (id INT PRIMARY KEY)';
 const DATA = `CREATE DATABASE radondb; CREATE DATABASE logs; CREATE TABLE logs.t (a INT) ENGINE = MyISAM;

@@ -1,9 +1,9 @@
 /** An index on a virtual column survives a migration, and the upgrade note repairs one that has not. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query, SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query, SHOP_USER, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
 
 const { installation, skip } = await serverOfSeries('9.7');
 const CANDIDATES = `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS s

@@ -1,10 +1,10 @@
 /** Real servers of older series are migrated under a writer, each with other bad days. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query, SHOP_USER, SourceServer } from '../../../support/migration-source.ts';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query, SHOP_USER, SourceServer } from '../../../support/migration/migration-source.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 async function migration(series, name: string, body): Promise<void> {
   const { installation, skip } = await serverOfSeries(series);

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const skip = (await findRealMysqld()).reason ?? false;
 const password = 'A-password-1';

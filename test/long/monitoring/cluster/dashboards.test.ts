@@ -11,6 +11,7 @@ import { Registry } from 'prom-client';
 import { parseAllDocuments } from 'yaml';
 import { startHealthServer } from '../../../../controller/src/health-server.ts';
 import { registerBackupMetrics } from '../../../../controller/src/kinds/backup/metrics.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { ROOT } from '../../../support/monitoring/alert-cases.ts';
 import {
   assertPanelsHaveData,
@@ -19,8 +20,7 @@ import {
 } from '../../../support/monitoring/dashboards.ts';
 import { skipWithout } from '../../../support/monitoring/programs.ts';
 import { memberTarget, startMonitoring } from '../../../support/monitoring/stack.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = found.reason ?? (await skipWithout('prometheus', 'prometheus-alertmanager'));

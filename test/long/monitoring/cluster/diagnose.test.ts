@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { DISCONNECTED } from '../../../support/disconnected.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { DISCONNECTED } from '../../../support/mysql/disconnected.ts';
 import { blocks, spans } from '../../applications/cluster/applications/guide.ts';
 
 describe('diagnosis', () => {

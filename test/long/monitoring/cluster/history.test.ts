@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { openBrowser, screenshot } from '../../../support/monitoring/browser.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 const MINUTE_MS = 60_000;

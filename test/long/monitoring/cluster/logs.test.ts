@@ -1,12 +1,12 @@
 /** The commands of docs/guides/logs.md on a local cluster. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { applySpec, findPlantedProblems, until } from '../../../support/find-in-logs.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { applySpec, findPlantedProblems, until } from '../../../support/cluster/find-in-logs.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { whyNoControlPlane } from '../../../support/kube/find.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const skip = (await findRealMysqld()).reason ?? (await whyNoControlPlane());
 

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { skip as withoutNodes } from '../../../support/cluster/pods-run.ts';
 import { skipWithout } from '../../../support/monitoring/programs.ts';
-import { skip as withoutNodes } from '../../../support/pods-run.ts';
 
 const skip = withoutNodes || (await skipWithout('prometheus-mysqld-exporter', 'chromium'));
 

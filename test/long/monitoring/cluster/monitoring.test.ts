@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { Page } from 'playwright-core';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { FEATURES } from '../../../support/monitoring/alert-cases.ts';
 import { openBrowser, screenshot } from '../../../support/monitoring/browser.ts';
 import { startDashboard } from '../../../support/monitoring/dashboard-command.ts';
@@ -17,9 +18,8 @@ import {
   memberTarget,
   startMonitoring,
 } from '../../../support/monitoring/stack.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip =

@@ -7,10 +7,10 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MEMBER_PORTS } from '@radondb/api';
 import { compile } from '../../../chaos/compile.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import { ask } from '../../../support/proxy/pair.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
 
 const real = await findRealMysqld();
 const INSERT = `INSERT INTO t (v)

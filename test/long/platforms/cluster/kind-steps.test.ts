@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { serverOfSeries } from '../../../support/mysql-series.ts';
-import { skip } from '../../../support/pods-run.ts';
+import { skip } from '../../../support/cluster/pods-run.ts';
+import { serverOfSeries } from '../../../support/mysql/mysql-series.ts';
 
 for (const series of ['8.4', '9.7'] as const)
   test(`the steps of the kind job pass on the test nodes with MySQL ${series}`, {

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { withoutMinio } from '../../../support/minio.ts';
-import { skip } from '../../../support/pods-run.ts';
+import { withoutMinio } from '../../../support/backup/minio.ts';
+import { skip } from '../../../support/cluster/pods-run.ts';
 
 for (const [name, program, env] of [
   ['a member stops writes before the kubelet would evict it', 'node-disk.ts'],

@@ -1,10 +1,10 @@
 /** With autocommit off, as in PyMySQL, every SELECT leaves a transaction open. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DISCONNECTED } from '../../../support/disconnected.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { DISCONNECTED } from '../../../support/mysql/disconnected.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { after, before, describe, it } from 'node:test';
 import { MEMBER_PORTS } from '@radondb/api';
 import type { Connection, ConnectionOptions } from 'mysql2/promise';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import { ask } from '../../../support/proxy/pair.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -5,10 +5,14 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { findOnPath } from '@radondb/binaries';
 import { build } from '../../../../bench/drivers/clients.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { allPrograms, DriverSessions, secretOf } from '../../../support/driver-sessions.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { whyNoControlPlane } from '../../../support/kube/find.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import {
+  allPrograms,
+  DriverSessions,
+  secretOf,
+} from '../../../support/workloads/driver-sessions.ts';
 import { whyNoApplications } from '../../applications/cluster/applications/programs.ts';
 
 const skip =

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { promisify } from 'node:util';
-import { whyNoNetworkFaults } from '../../../support/chaos-run.ts';
+import { whyNoNetworkFaults } from '../../../support/cluster/chaos-run.ts';
 
 const skip = await whyNoNetworkFaults();
 const PROGRAM = join(import.meta.dirname, '../../../chaos/outages.ts');

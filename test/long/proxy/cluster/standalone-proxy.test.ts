@@ -15,13 +15,13 @@ import { maySpeakFor } from '../../../../agent/src/ha/cluster/raft-node.ts';
 import { listenForPeer } from '../../../../agent/src/ha/sites/server.ts';
 import { contentDigest } from '../../../../controller/src/content-digest.ts';
 import { revisionAt } from '../../../../controller/src/kinds/cluster/proxy/observe.ts';
-import { bundleTo } from '../../../support/bundle-to.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { corporateCertificate } from '../../../support/corporate-ca.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
+import { bundleTo } from '../../../support/install/bundle-to.ts';
 import { whyNoControlPlane } from '../../../support/kube/find.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : await whyNoControlPlane();

@@ -3,11 +3,15 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { RowDataPacket } from 'mysql2/promise';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { type Login, type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import {
+  type Login,
+  type SteadyWriter,
+  steadyWriter,
+} from '../../../support/workloads/steady-writer.ts';
 
 const READER = 'demo-reader-0';
 const DELAY_SECONDS = 8;

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { MEMBER_PORTS } from '@radondb/api';
-import { adminOf } from '../../../support/agent-login.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { addressOf, conditionOf, holds, Site, say, until } from '../../../support/site.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { addressOf, conditionOf, holds, Site, say, until } from '../../../support/sites/site.ts';
 import { eventually } from '../../../support/wait.ts';
 
 const found = await findRealMysqld();

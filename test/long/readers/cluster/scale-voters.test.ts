@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
-const ONE_VOTER = fileURLToPath(new URL('../../../support/one-voter.yaml', import.meta.url));
+const ONE_VOTER = fileURLToPath(
+  new URL('../../../support/cluster/one-voter.yaml', import.meta.url),
+);
 const skip = await whyNoControlPlane();
 
 describe('a cluster that is scaled while clients write', { skip }, () => {

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { hasCompiler } from '../../../chaos/interposer.ts';
+import { createFilled, startSlowReadCluster } from '../../../support/cluster/slow-read-cluster.ts';
 import { whyNoControlPlane } from '../../../support/kube/find.ts';
-import { createFilled, startSlowReadCluster } from '../../../support/slow-read-cluster.ts';
 
 const skip = (await whyNoControlPlane()) || (!hasCompiler() && 'no C compiler');
 const RATIO = 'radondb_buffer_pool_warm_ratio';

@@ -1,9 +1,9 @@
 /** One multi-table DELETE stops every applier (MySQL bug 102586). No write may be lost by it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { steadyWriter } from '../../../support/steady-writer.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

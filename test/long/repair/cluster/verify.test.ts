@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import type mysql from 'mysql2/promise';
-import { adminOf } from '../../../support/agent-login.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { LEDGER, startWriters } from '../../../support/transfer-writers.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { LEDGER, startWriters } from '../../../support/workloads/transfer-writers.ts';
 
 const found = await findRealMysqld();
 

@@ -6,12 +6,12 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
 import { VolumeStore } from '../../../../lib/backup/src/store/volume-store.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { surviveDisaster } from '../../../support/disaster.ts';
-import { withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { skip as withoutNodes } from '../../../support/pods-run.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { surviveDisaster } from '../../../support/backup/disaster.ts';
+import { withoutMinio } from '../../../support/backup/minio.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { skip as withoutNodes } from '../../../support/cluster/pods-run.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup, withApi } from '../../../support/restore-demo.ts';
+import { findArchived, startWithBackup, withApi } from '../../../support/backup/restore-demo.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const DEFINITION = 'SELECT STATUS, STARTS, EVENT_DEFINITION FROM information_schema.EVENTS';

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
 import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived } from '../../../support/restore-demo.ts';
+import { findArchived } from '../../../support/backup/restore-demo.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const ROWS = 'SELECT GROUP_CONCAT(v ORDER BY id) FROM t';

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { firstCommand, paste } from '../../../support/cluster/printed-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane } from '../../../support/kube/find.ts';
-import { firstCommand, paste } from '../../../support/printed-command.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
 
 describe('the advice of radondb restore', () => {
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });

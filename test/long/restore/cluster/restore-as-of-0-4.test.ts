@@ -9,10 +9,10 @@ import { createRestoring } from '../../../../cli/src/restore/create.ts';
 import { sendStage } from '../../../../controller/src/kinds/cluster/restore/stage.ts';
 import { enableVersioning } from '../../../../lib/backup/test/backups/versioning.ts';
 import { FIFTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { startOnBucket, withApi } from '../../../support/restore-demo.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
+import { startOnBucket, withApi } from '../../../support/backup/restore-demo.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : withoutMinio;

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { SECRETS } from '@radondb/kube/resources';
-import { adminOf } from '../../../support/agent-login.ts';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

@@ -4,15 +4,15 @@ import { after, before, describe, it } from 'node:test';
 import { openStore } from '@radondb/backup/store';
 import { MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
 import { enableVersioning } from '../../../../lib/backup/test/backups/versioning.ts';
-import { startMinio, withoutMinio } from '../../../support/minio.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
 import {
   createKeys,
   findArchived,
   startWithBackup,
   withApi,
-} from '../../../support/restore-demo.ts';
+} from '../../../support/backup/restore-demo.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const named = (name) => ({ namespace: 'default', name });

@@ -19,11 +19,11 @@ import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
 import { readLogin } from '../../../../cli/src/login.ts';
 import { connectToPrimary } from '../../../../cli/src/transfer/connection.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { firstCommand, paste } from '../../../support/cluster/printed-command.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane } from '../../../support/kube/find.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { firstCommand, paste } from '../../../support/printed-command.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const ORDERS = 'shop.`or.d``ers é`';

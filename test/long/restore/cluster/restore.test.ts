@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const IDS = 'SELECT GROUP_CONCAT(id ORDER BY id) FROM t';

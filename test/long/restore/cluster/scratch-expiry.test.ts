@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { globSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { startDrill } from '../../../support/drill.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { startDrill } from '../../../support/cluster/drill.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 
 describe('scratch clusters on a local cluster', () => {
   const demo = new DemoCluster();

@@ -6,12 +6,12 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { RowDataPacket } from 'mysql2/promise';
 import { readRecord } from '../../../../agent/src/ha/disk/member-file.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
 
-const CAREFUL = fileURLToPath(new URL('../../../support/ha-careful.yaml', import.meta.url));
+const CAREFUL = fileURLToPath(new URL('../../../support/cluster/ha-careful.yaml', import.meta.url));
 const DELAY_SECONDS = 6;
 const skip = await whyNoControlPlane();
 

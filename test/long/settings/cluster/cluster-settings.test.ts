@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const WAIT_MS = 180_000;
 const real = await findRealMysqld();

@@ -12,12 +12,12 @@ import { pino } from 'pino';
 import { type Programs, preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT, FIFTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
 import { pidOf } from '../../../compatibility/upgrade-cluster.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { findControlPlane, whyNoControlPlane } from '../../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { steadyWriter } from '../../../support/steady-writer.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const WAIT_MS = 600_000;
 const skip = (await findRealMysqld()).reason ?? (await whyNoControlPlane());

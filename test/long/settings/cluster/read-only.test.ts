@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
 import { findHolder } from '@radondb/local-runtime';
 import { layoutOf } from '../../../../cli/src/context.ts';
-import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration-demo.ts';
-import { query } from '../../../support/migration-source.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { type SteadyWriter, steadyWriter } from '../../../support/steady-writer.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../../../support/migration/migration-demo.ts';
+import { query } from '../../../support/migration/migration-source.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { type SteadyWriter, steadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const skip = (await findRealMysqld()).reason ?? false;
 const conditionOf = ({ conditions }, name) => conditions?.find(({ type }) => type === name);

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import type { Site } from '../../../support/site.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import type { Site } from '../../../support/sites/site.ts';
 import {
   command,
   firstMember,
@@ -14,8 +14,8 @@ import {
   reports,
   setSites,
   withKube,
-} from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+} from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 import { waiting } from '../../../support/wait.ts';
 
 const found = await findRealMysqld();

@@ -6,11 +6,11 @@ import { after, before, describe, it } from 'node:test';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
 import { patchSites } from '../../../../cli/src/sites/change.ts';
 import { getSite } from '../../../../cli/src/sites/peer.ts';
-import { kubectlOf } from '../../../support/demo-kubectl.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { Site } from '../../../support/site.ts';
-import { connect } from '../../../support/site-user.ts';
+import { kubectlOf } from '../../../support/cluster/demo-kubectl.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { Site } from '../../../support/sites/site.ts';
+import { connect } from '../../../support/sites/site-user.ts';
 
 const found = await findRealMysqld();
 const MANIFEST = `{apiVersion: radondb.com/v1, kind: MysqlCluster, metadata: {name: demo}, spec: {replicas: 1}}`;

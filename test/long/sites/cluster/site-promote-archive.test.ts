@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECRETS } from '@radondb/kube/resources';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 import {
   command,
   connect,
@@ -13,8 +13,8 @@ import {
   reports,
   setSites,
   withKube,
-} from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+} from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

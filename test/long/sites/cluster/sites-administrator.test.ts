@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { command } from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { command } from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 const password = 'A-password-1';

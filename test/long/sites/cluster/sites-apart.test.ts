@@ -1,10 +1,10 @@
 /** Sites that differ in their settings and objects, and that share only a store after a cut. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { conditionOf, holds, manifest, until } from '../../../support/site.ts';
-import { command, query, reports, siteMetrics } from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { conditionOf, holds, manifest, until } from '../../../support/sites/site.ts';
+import { command, query, reports, siteMetrics } from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 

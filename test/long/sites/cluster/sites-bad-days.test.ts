@@ -16,8 +16,8 @@ import {
 } from '@radondb/kube/resources';
 import { issueLinkKeys } from '@radondb/local-runtime/sites';
 import { VolumeStore } from '../../../../lib/backup/src/store/volume-store.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import type { Site } from '../../../support/site.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import type { Site } from '../../../support/sites/site.ts';
 import {
   command,
   connect,
@@ -29,8 +29,8 @@ import {
   setSites,
   siteMetrics,
   withKube,
-} from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+} from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 

@@ -5,14 +5,14 @@
  */
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import type { Site } from '../../../support/site.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import type { Site } from '../../../support/sites/site.ts';
 import {
   assertNothingLost,
   promoteAndRejoin,
   startWorkload,
-} from '../../../support/site-workload.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+} from '../../../support/sites/site-workload.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 import { eventually } from '../../../support/wait.ts';
 
 const found = await findRealMysqld();

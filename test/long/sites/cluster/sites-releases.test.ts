@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { LAST_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { conditionOf } from '../../../support/site.ts';
-import { assertNothingLost, startWorkload } from '../../../support/site-workload.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { conditionOf } from '../../../support/sites/site.ts';
+import { assertNothingLost, startWorkload } from '../../../support/sites/site-workload.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

@@ -5,14 +5,14 @@
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { until } from '../../../support/site.ts';
-import { command, siteMetrics } from '../../../support/site-user.ts';
-import { assertNothingLost, startWorkload } from '../../../support/site-workload.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { until } from '../../../support/sites/site.ts';
+import { command, siteMetrics } from '../../../support/sites/site-user.ts';
+import { assertNothingLost, startWorkload } from '../../../support/sites/site-workload.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 import { eventually } from '../../../support/wait.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found && found.reason;

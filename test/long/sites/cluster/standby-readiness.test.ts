@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LOCAL_STORE } from '@radondb/api';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
-import mysql from '../../../support/mysql2.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import type { Site } from '../../../support/site.ts';
+import mysql from '../../../support/mysql/mysql2.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import type { Site } from '../../../support/sites/site.ts';
 import {
   command,
   firstMember,
@@ -17,8 +17,8 @@ import {
   reports,
   setSites,
   withKube,
-} from '../../../support/site-user.ts';
-import { TwoSites } from '../../../support/two-sites.ts';
+} from '../../../support/sites/site-user.ts';
+import { TwoSites } from '../../../support/sites/two-sites.ts';
 
 const found = await findRealMysqld();
 const NAME = 'db.example.com';

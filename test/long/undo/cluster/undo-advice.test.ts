@@ -18,12 +18,12 @@ import { pathToFileURL } from 'node:url';
 import { pino } from 'pino';
 import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT, FIFTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
-import { adminOf } from '../../../support/agent-login.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { expectExit, inShell, type Printed } from '../../../support/printed-commands.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived } from '../../../support/restore-demo.ts';
+import { findArchived } from '../../../support/backup/restore-demo.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { expectExit, inShell, type Printed } from '../../../support/cluster/printed-commands.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 const ORIGINAL = '1,1,0 2,2,0 3,3,0';

@@ -12,14 +12,14 @@ import {
   readChangedRows,
 } from '@radondb/mysql/binlog';
 import { ByteConnection } from '@radondb/mysql/client';
-import { adminOf } from '../../../support/agent-login.ts';
-import { binlogUser, untilBinlogEndpointListens } from '../../../support/binlog-cluster.ts';
-import { declaredObjects } from '../../../support/declared-objects.ts';
-import { findRealMysqld } from '../../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../../support/profile.ts';
-import { DemoCluster } from '../../../support/radondb-command.ts';
-import { findArchived, startWithBackup } from '../../../support/restore-demo.ts';
-import { SteadyWriter } from '../../../support/steady-writer.ts';
+import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
+import { binlogUser, untilBinlogEndpointListens } from '../../../support/binlog/binlog-cluster.ts';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
+import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
+import { findRealMysqld } from '../../../support/mysql/mysqld-sandbox.ts';
+import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 
 const found = await findRealMysqld();
 const ROWS = 10_000;

@@ -3,8 +3,11 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { mysqldLayout } from '../../../../agent/src/ha/mysqld/layout.ts';
-import { holdShutdown } from '../../../support/slow-shutdown.ts';
-import { withoutBothSeries as skip, startOnOldSeries } from '../../../support/upgraded-demo.ts';
+import {
+  withoutBothSeries as skip,
+  startOnOldSeries,
+} from '../../../support/cluster/upgraded-demo.ts';
+import { holdShutdown } from '../../../support/faults/slow-shutdown.ts';
 
 const pod = { terminationGracePeriodSeconds: 30 };
 

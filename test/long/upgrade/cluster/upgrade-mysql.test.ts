@@ -3,8 +3,11 @@ import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connectMysql } from '../../../support/profile.ts';
-import { withoutBothSeries as skip, startOnOldSeries } from '../../../support/upgraded-demo.ts';
+import { connectMysql } from '../../../support/cluster/profile.ts';
+import {
+  withoutBothSeries as skip,
+  startOnOldSeries,
+} from '../../../support/cluster/upgraded-demo.ts';
 
 const version = (series, image = null) => ({ mysql: { version: series, image } });
 const phase = (name) => (status) => status.upgrade?.phase === name;

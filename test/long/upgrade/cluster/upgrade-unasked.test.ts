@@ -1,7 +1,10 @@
 /** Neither a node drain nor a reinstall upgrades MySQL 8.4 for good. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withoutBothSeries as skip, startOnOldSeries } from '../../../support/upgraded-demo.ts';
+import {
+  withoutBothSeries as skip,
+  startOnOldSeries,
+} from '../../../support/cluster/upgraded-demo.ts';
 
 const CLUSTERS = '/apis/radondb.com/v1/namespaces/default/mysqlclusters';
 const BUDGET = '/apis/policy/v1/namespaces/default/poddisruptionbudgets/demo';

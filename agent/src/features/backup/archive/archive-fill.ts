@@ -3,9 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { intersectGtids, isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
 import type { ArchiverInput, HoleMessage } from '@radondb/backup/archiver';
 import { currentPrimaryship } from '../../../ha/core/cluster-log.ts';
+import type { BackgroundTask, TaskContext } from '../../../tasks/task.ts';
 import { startWorker } from '../../../workers/start-worker.ts';
 import { archiverInput, primaryArchive } from './archive-input.ts';
-import type { BackgroundTask, TaskContext } from '../../../tasks/task.ts';
 
 const INTERVAL_MS = 5_000;
 /** The primary reads the store at least once a minute, and then no longer asks. */

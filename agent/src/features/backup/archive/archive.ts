@@ -11,9 +11,9 @@ import {
   type WatermarkMessage,
 } from '@radondb/backup/archiver';
 import { anySignal, messageOf } from '@radondb/runtime';
+import type { BackgroundTask, TaskContext } from '../../../tasks/task.ts';
 import { type RunningWorker, startWorker } from '../../../workers/start-worker.ts';
 import { archiverInput } from './archive-input.ts';
-import type { BackgroundTask, TaskContext } from '../../../tasks/task.ts';
 
 /** Starting a process takes processor time that a failover needs first. */
 const START_DELAY_MS = 1_000;

@@ -21,9 +21,9 @@ import {
 import { type ArchiverInput, type ArchiverState, NO_STATE } from '@radondb/backup/archiver';
 import { messageOf, timeoutSignal } from '@radondb/runtime';
 import { lastOpened } from '../../../ha/core/cluster-log.ts';
-import { archiverInput } from './archive-input.ts';
-import { startWorker } from '../../../workers/start-worker.ts';
 import type { Needs } from '../../../ha/member/context.ts';
+import { startWorker } from '../../../workers/start-worker.ts';
+import { archiverInput } from './archive-input.ts';
 import { UploadLimit } from './upload-limit.ts';
 
 const POLL_MS = 100;

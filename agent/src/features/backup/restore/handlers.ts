@@ -2,12 +2,12 @@
 import type { MemberReport } from '@radondb/api';
 import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol';
 import { describeRestoreProgress } from '@radondb/api/status';
-import type { AgentHandlers } from '../../../http/agent-api.ts';
-import { RestoreKeeper } from './keeper.ts';
 import type { MemberContext, Needs } from '../../../ha/member/context.ts';
 import { liveEpoch } from '../../../ha/member/epoch-mark.ts';
 import type { Monitor } from '../../../ha/member/report/monitor.ts';
 import { SupersededError } from '../../../ha/member/superseded-error.ts';
+import type { AgentHandlers } from '../../../http/agent-api.ts';
+import { RestoreKeeper } from './keeper.ts';
 
 const DENY_MS = 5_000;
 /** The pod is deleted within seconds, unless the controller has stopped or canceled the cutover. */

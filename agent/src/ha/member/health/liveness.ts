@@ -7,8 +7,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { aborted, tick, whileProgressing } from '@radondb/runtime';
-import { DISK_HUNG } from '../../disk/disk-fault.ts';
 import type { EventLoopMonitor } from '../../cluster/event-loop.ts';
+import { DISK_HUNG } from '../../disk/disk-fault.ts';
 import type { MemberContext } from '../context.ts';
 import { liveEpoch } from '../epoch-mark.ts';
 import { isElected, servingEpoch } from '../roles.ts';

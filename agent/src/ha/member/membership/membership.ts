@@ -8,6 +8,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberReport } from '@radondb/api';
 import { assertNever, Bell, timeoutSignal } from '@radondb/runtime';
+import { peerNamed } from '../../cluster/peers-of.ts';
 import {
   type MemberAddress,
   type Reader,
@@ -23,7 +24,6 @@ import {
   type RaftMember,
 } from '../../core/membership.ts';
 import { isStandby } from '../../core/site.ts';
-import { peerNamed } from '../../cluster/peers-of.ts';
 import type { RaftNode } from '../../ports.ts';
 import type { MemberContext } from '../context.ts';
 import type { Member } from '../member.ts';

@@ -1,10 +1,10 @@
 /** Where this member replicates from, and whether its channel matches the cluster log. */
 
 import { isIP } from 'node:net';
+import { peerNamed } from '../../cluster/peers-of.ts';
 import { currentPrimaryship, delayOf, type Primaryship } from '../../core/cluster-log.ts';
 import { upstreamOf } from '../../core/site.ts';
 import { acknowledges } from '../../core/voter-change.ts';
-import { peerNamed } from '../../cluster/peers-of.ts';
 import { mysqlTlsPaths } from '../../mysqld/tls-paths.ts';
 import type { ReplicationSource } from '../../ports.ts';
 import type { Needs } from '../context.ts';

@@ -9,6 +9,9 @@ import {
 } from '@radondb/api';
 import { CAPABILITIES, type RebuildReport } from '@radondb/api/agent-protocol';
 import { withWholeOutages } from '@radondb/api/status';
+import { accountAuditOf } from '../../../features/logs/account-audit.ts';
+import { migrationField, migrationFindings } from '../../../features/migration/report.ts';
+import type { MigrationContext } from '../../../features/migration/state.ts';
 import {
   type ClusterState,
   currentPrimaryship,
@@ -19,14 +22,11 @@ import {
 import { isStandby } from '../../core/site.ts';
 import { isAmnesiac } from '../../disk/member-file.ts';
 import { type UnsoundKind, unsoundKindOf } from '../../disk/unsound.ts';
-import { accountAuditOf } from '../../../features/logs/account-audit.ts';
 import type { MysqlObservation, RaftStatus } from '../../ports.ts';
 import type { Needs } from '../context.ts';
 import { electionPriority, whyNoCandidate } from '../election/promise.ts';
 import { liveEpoch } from '../epoch-mark.ts';
 import type { Member } from '../member.ts';
-import { migrationField, migrationFindings } from '../../../features/migration/report.ts';
-import type { MigrationContext } from '../../../features/migration/state.ts';
 import { readOnlyField } from '../primary/read-only.ts';
 import { forceApplyOf } from '../repair/force-apply.ts';
 import { backlogField } from '../replica/backlog-sampler.ts';

@@ -1,7 +1,7 @@
 import { type GtidSet, parseGtidSet } from '@radondb/api';
 import type { SiteStatus } from '@radondb/api/agent-protocol';
-import { LagMeter } from '../../sites/lag.ts';
 import type { PeerSiteStatus, SiteLink } from '../../site-ports.ts';
+import { LagMeter } from '../../sites/lag.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import type { OtherSite } from '../other-site.ts';
 

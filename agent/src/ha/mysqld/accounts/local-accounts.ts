@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { definerAccountStatements } from '@radondb/mysql/accounts';
 import type { AgentCredentials } from '../../../config/agent-config.ts';
 import { exporterAccountStatements } from '../../../config/exporter-account.ts';
-import { applierAccountStatements } from '../../../features/undo/applier-account.ts';
 import { binlogAccountStatements } from '../../../features/change-data-capture/binlog-account.ts';
+import { applierAccountStatements } from '../../../features/undo/applier-account.ts';
+import { DROP_UNDO_TABLES } from '../../../features/undo/undo-tables.ts';
 import { withInitStatements } from './init-file.ts';
 import { protectionStatements } from './internal-accounts.ts';
 import { passwordResetStatements } from './password-reset.ts';
 import { probeAccountStatements } from './probe-account.ts';
-import { DROP_UNDO_TABLES } from '../../../features/undo/undo-tables.ts';
 import { verifyAccountStatements } from './verify-account.ts';
 
 /**

@@ -7,13 +7,13 @@ import { killServersOf, UNLIMITED_MS } from '@radondb/mysql/server';
 import { messageOf } from '@radondb/runtime';
 import { exists, removeDurably } from '@radondb/runtime/files';
 import type { ClonedData, ReplicationSource } from '../../ports.ts';
+import { adoptionStatements } from '../accounts/site-accounts.ts';
+import { LOAD_FILE, type MysqldLayout } from '../layout.ts';
+import { withServer } from '../process/temporary-server.ts';
+import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
 import { readDonorGtids } from './donor-gtids.ts';
 import { type CloneContext, finishCopy } from './finish-copy.ts';
 import { createEmptyServer } from './initialise.ts';
-import { LOAD_FILE, type MysqldLayout } from '../layout.ts';
-import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
-import { adoptionStatements } from '../accounts/site-accounts.ts';
-import { withServer } from '../process/temporary-server.ts';
 
 const PROGRESS_EVERY_MS = 200;
 const BUSY_RETRY_MS = 2_000;

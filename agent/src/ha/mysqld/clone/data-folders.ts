@@ -5,11 +5,11 @@ import { killServersOf } from '@radondb/mysql/server';
 import type { Logger } from '@radondb/runtime';
 import { exists, renameDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../../../config/agent-config.ts';
-import { removeUnfinished } from './clone.ts';
-import { finishSwap } from '../files/data-swap.ts';
 import { MysqldStateError } from '../errors.ts';
-import { createEmptyServer } from './initialise.ts';
+import { finishSwap } from '../files/data-swap.ts';
 import type { MysqldLayout } from '../layout.ts';
+import { removeUnfinished } from './clone.ts';
+import { createEmptyServer } from './initialise.ts';
 
 const KILL_MS = 10_000;
 

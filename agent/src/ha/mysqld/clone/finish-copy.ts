@@ -13,10 +13,10 @@ import { backoffMs, type Logger, messageOf } from '@radondb/runtime';
 import { syncTree } from '@radondb/runtime/files';
 import type { CloneProgress } from '../../ports.ts';
 import { recordBase } from '../files/disk-content.ts';
-import { recordEmptiedTables } from './emptied-tables.ts';
+import { type ServerContext, withServer } from '../process/temporary-server.ts';
 import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
 import { text } from '../sql/observe.ts';
-import { type ServerContext, withServer } from '../process/temporary-server.ts';
+import { recordEmptiedTables } from './emptied-tables.ts';
 
 const ATTEMPTS = 5;
 const RETRY_MS = { baseMs: 1_000, maxMs: 30_000 };

@@ -6,14 +6,14 @@ import { MysqldStartError } from '@radondb/mysql/server';
 import type { Logger } from '@radondb/runtime';
 import { readJson, removeDurably, syncTree, writeJsonDurably } from '@radondb/runtime/files';
 import type { Loader } from '../../ports.ts';
-import { removeUnfinished } from './clone.ts';
 import { recordBase } from '../files/disk-content.ts';
-import { prepareHashing } from '../process/hashing.ts';
-import { createEmptyServer } from './initialise.ts';
 import { LOAD_FILE } from '../layout.ts';
-import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
+import { prepareHashing } from '../process/hashing.ts';
 import { type ServerContext, withServer } from '../process/temporary-server.ts';
 import { prepareTimeZones } from '../process/time-zones.ts';
+import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
+import { removeUnfinished } from './clone.ts';
+import { createEmptyServer } from './initialise.ts';
 
 /** A crash may cost the last second, because the loader keeps its checkpoints in the same server. */
 const LOAD_ARGS = ['--innodb-flush-log-at-trx-commit=0'];

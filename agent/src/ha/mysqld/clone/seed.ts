@@ -5,10 +5,10 @@ import { messageOf } from '@radondb/runtime';
 import { removeDurably, renameDurably } from '@radondb/runtime/files';
 import { readSnapshotData, removeSnapshotData } from '../../disk/snapshot-volume.ts';
 import type { ClonedData, CloneOptions, ReplicationSource } from '../../ports.ts';
+import { adoptionStatements } from '../accounts/site-accounts.ts';
 import { removeUnfinished } from './clone.ts';
 import { readDonorGtids } from './donor-gtids.ts';
 import { type CloneContext, finishCopy } from './finish-copy.ts';
-import { adoptionStatements } from '../accounts/site-accounts.ts';
 
 /** Fills `layout.incoming` as `fetchClone` does. @returns null if a clone must follow */
 export async function seedFromBackup(

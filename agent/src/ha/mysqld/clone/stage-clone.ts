@@ -1,9 +1,9 @@
 import type { ClonedData, MysqldServer, ReplicationSource } from '../../ports.ts';
+import type { StartGuard } from '../process/start-guard.ts';
+import { isolated } from '../process/temporary-server.ts';
 import { fetchClone, removeUnfinished } from './clone.ts';
 import type { CloneContext } from './finish-copy.ts';
 import { seedFromBackup, seedFromSnapshot } from './seed.ts';
-import type { StartGuard } from '../process/start-guard.ts';
-import { isolated } from '../process/temporary-server.ts';
 
 /**
  * Fills `layout.incoming` from a volume snapshot, a backup or the donor, and waits until the caller allows the

@@ -29,9 +29,9 @@ import {
   writeJsonDurably,
 } from '@radondb/runtime/files';
 import { decideRewind, type RewindDecision, type RewindFacts } from '../../core/rewind.ts';
+import { type MysqldLayout, REWIND_FILE } from '../layout.ts';
 import { readBase } from './disk-content.ts';
 import { saveTail } from './evidence.ts';
-import { type MysqldLayout, REWIND_FILE } from '../layout.ts';
 import type { StartMarker } from './start-marker.ts';
 import { syncLogs } from './sync-logs.ts';
 

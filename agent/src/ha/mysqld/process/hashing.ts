@@ -3,8 +3,8 @@ import { MysqlStatementError } from '@radondb/mysql/client';
 import { hasOwnHashFunction, setClassicHashing } from '@radondb/mysql/server';
 import type { Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../../../config/agent-config.ts';
-import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
 import { withoutSuperReadOnly } from '../accounts/site-accounts.ts';
+import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
 
 /** Call it before clients are admitted. A refusal is logged, and stops no server. */
 export async function prepareHashing(

@@ -1,9 +1,9 @@
 import { xidOf } from '@radondb/mysql/binlog';
 import { rolledBackSince } from '@radondb/mysql/server';
 import { type RewoundServer, whyNotRewound } from '../../core/rewind.ts';
+import type { RewindRecord } from '../files/rewind.ts';
 import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
 import { text } from '../sql/observe.ts';
-import type { RewindRecord } from '../files/rewind.ts';
 
 /** Returns how the first start after a rewind differs from the expected result, or null. */
 export async function checkRewound(

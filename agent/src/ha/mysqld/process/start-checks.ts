@@ -9,11 +9,11 @@ import {
 import type { Logger } from '@radondb/runtime';
 import type { RecoveryFindings } from '../../ports.ts';
 import { readNewestRelayed, recordBase } from '../files/disk-content.ts';
-import type { MysqldLayout } from '../layout.ts';
-import { type RelayLogFiles, resetIncompleteRelayLog } from './missing-relay-log.ts';
-import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
-import { whyUnsound } from './recovery-check.ts';
 import type { RecoveryBegin } from '../files/start-marker.ts';
+import type { MysqldLayout } from '../layout.ts';
+import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
+import { type RelayLogFiles, resetIncompleteRelayLog } from './missing-relay-log.ts';
+import { whyUnsound } from './recovery-check.ts';
 
 /**
  * At a start, mysqld reads its relay logs backwards to the last complete transaction and cuts off

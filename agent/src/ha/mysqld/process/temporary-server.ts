@@ -7,9 +7,9 @@ import { FEW_THREADS, type MysqldProcess, runServer, stopServer } from '@radondb
 import type { AgentConfig, AgentCredentials } from '../../../config/agent-config.ts';
 import { containerLimits } from '../../../config/container-limits.ts';
 import { removeInitFile, withInitStatements } from '../accounts/init-file.ts';
+import { passwordResetStatements } from '../accounts/password-reset.ts';
 import { type MysqldLayout, SOCKET_FILE } from '../layout.ts';
 import type { MysqldSqlAdapter } from '../sql/mysqld-sql.ts';
-import { passwordResetStatements } from '../accounts/password-reset.ts';
 import { startArgs } from './server-args.ts';
 
 const MIB = 1024 ** 2;

@@ -10,9 +10,9 @@ import {
 import { INNODB_NOW } from '@radondb/mysql/sql';
 import { anySignal, timeoutSignal } from '@radondb/runtime';
 import type { RowDataPacket } from 'mysql2/promise';
-import { IS_NO_READ } from './binlog-activity.ts';
-import { readBase } from '../files/disk-content.ts';
 import { UnsafeServerError } from '../errors.ts';
+import { readBase } from '../files/disk-content.ts';
+import { IS_NO_READ } from './binlog-activity.ts';
 import { isClient, isOn, text } from './observe.ts';
 import type { PatientSessions } from './patient-sessions.ts';
 import { restrictRoot } from './read-only.ts';

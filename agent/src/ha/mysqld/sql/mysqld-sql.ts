@@ -31,6 +31,10 @@ import {
   type ApplicationAccount,
   ensureApplicationAccount,
 } from '../accounts/application-account.ts';
+import { admitReplicas, replicaAccounts } from '../accounts/replica-accounts.ts';
+import { logRestoreLocks } from '../accounts/restore-locks.ts';
+import { dropShadows, secureAccounts } from '../accounts/shadow-accounts.ts';
+import { withoutSuperReadOnly } from '../accounts/site-accounts.ts';
 import { killApplierBlockers } from './applier-blockers.ts';
 import { isLogging } from './binlog-activity.ts';
 import { endLongWrites } from './disk-writers.ts';
@@ -39,12 +43,8 @@ import { observationOf, observationQuery } from './observe.ts';
 import { PatientSessions } from './patient-sessions.ts';
 import { isPingQueued, ping } from './ping.ts';
 import { ReadOnlySwitch } from './read-only.ts';
-import { admitReplicas, replicaAccounts } from '../accounts/replica-accounts.ts';
 import { Replication } from './replication.ts';
-import { logRestoreLocks } from '../accounts/restore-locks.ts';
 import { SemiSync } from './semi-sync.ts';
-import { dropShadows, secureAccounts } from '../accounts/shadow-accounts.ts';
-import { withoutSuperReadOnly } from '../accounts/site-accounts.ts';
 
 const OBSERVE_MS = 2_000;
 const STATEMENT_MS = 5_000;

@@ -20,13 +20,13 @@ import { hasStoppedAtHash, setClassicHashing } from '@radondb/mysql/server';
 import { Turn } from '@radondb/runtime';
 import type { FollowOptions, OnDrop, ReplicationSource, ServerContent } from '../../ports.ts';
 import type { RelayGate } from '../../relay-gate/gate.ts';
+import { withoutSuperReadOnly } from '../accounts/site-accounts.ts';
+import { UnsafeServerError } from '../errors.ts';
 import { killApplierBlockers } from './applier-blockers.ts';
 import { changeSource, type DialedSource, isSameSource } from './change-source.ts';
 import { type ChannelState, readChannel, readReceiver } from './channel-state.ts';
-import { UnsafeServerError } from '../errors.ts';
 import { isOn, text } from './observe.ts';
 import type { PatientSessions } from './patient-sessions.ts';
-import { withoutSuperReadOnly } from '../accounts/site-accounts.ts';
 import { waitFor } from './wait-for.ts';
 
 const STATEMENT_MS = 10_000;

@@ -1,7 +1,7 @@
 /** The site of website.py, with the guide's settings. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePorts } from '../../../../support/ports.ts';
+import { freePorts } from '../../../../support/machine/ports.ts';
 import { blocks, serve, shell } from './guide.ts';
 import { fetchDjango } from './programs.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findOnPath } from '@radondb/binaries';
-import { cached, debianPackages } from '../../../../support/cached-programs.ts';
+import { cached, debianPackages } from '../../../../support/machine/cached-programs.ts';
 import { shell, succeeded } from './guide.ts';
 
 const HERE = import.meta.dirname;

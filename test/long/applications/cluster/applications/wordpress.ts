@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePorts } from '../../../../support/ports.ts';
+import { freePorts } from '../../../../support/machine/ports.ts';
 import { blocks, serve, shell, succeeded } from './guide.ts';
 import { fetchWordPress } from './programs.ts';
 

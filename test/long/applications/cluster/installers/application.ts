@@ -17,7 +17,7 @@ export interface Application {
 export const PASSWORD = 'Only-for-a-test-71';
 export const NODE = [
   process.execPath,
-  `--import=${join(import.meta.dirname, '../../../../support/loopback-only.ts')}`,
+  `--import=${join(import.meta.dirname, '../../../../support/machine/loopback-only.ts')}`,
 ];
 
 /** Runs an installer, which may take minutes on a busy machine, and returns its output. */

@@ -2,7 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findOnPath } from '@radondb/binaries';
-import { cached, debianPackages, debianPrograms } from '../../../../support/cached-programs.ts';
+import {
+  cached,
+  debianPackages,
+  debianPrograms,
+} from '../../../../support/machine/cached-programs.ts';
 import { shell, succeeded } from '../applications/guide.ts';
 
 const HERE = import.meta.dirname;

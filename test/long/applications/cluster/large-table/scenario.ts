@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { connectMysql } from '../../../../support/profile.ts';
-import { DemoCluster } from '../../../../support/radondb-command.ts';
-import { SteadyWriter } from '../../../../support/steady-writer.ts';
+import { connectMysql } from '../../../../support/cluster/profile.ts';
+import { DemoCluster } from '../../../../support/cluster/radondb-command.ts';
+import { SteadyWriter } from '../../../../support/workloads/steady-writer.ts';
 import { endpointLogin } from '../../../cdc/cluster/change-data-capture/endpoint.ts';
 import { blocks } from '../applications/guide.ts';
 

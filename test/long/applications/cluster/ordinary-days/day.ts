@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ADMINISTRATOR, Batch } from '../../../../regression/batch.ts';
-import { addressOf } from '../../../../support/migration-demo.ts';
-import { connectMysql } from '../../../../support/profile.ts';
+import { connectMysql } from '../../../../support/cluster/profile.ts';
+import { addressOf } from '../../../../support/migration/migration-demo.ts';
 import { shell, succeeded } from '../applications/guide.ts';
 
 export const TABLES = 5_000;

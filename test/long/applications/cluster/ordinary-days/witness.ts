@@ -1,6 +1,6 @@
 /** Notices what the product does to a cluster by itself, from the outside. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addressOf } from '../../../../support/migration-demo.ts';
+import { addressOf } from '../../../../support/migration/migration-demo.ts';
 import { memberTarget, startMonitoring } from '../../../../support/monitoring/stack.ts';
 import type { Day } from './day.ts';
 

@@ -7,7 +7,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { startBareServer } from '../../../../support/bare-server.ts';
+import { startBareServer } from '../../../../support/mysql/bare-server.ts';
 import { eventually } from '../../../../support/wait.ts';
 import { blocks, shell, succeeded } from '../../../applications/cluster/applications/guide.ts';
 import { fetchDebezium, fetchMysqlReplication } from './programs.ts';

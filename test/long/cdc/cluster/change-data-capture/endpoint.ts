@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { boxLayout, connectBox } from '@radondb/local-runtime';
 import { parseAllDocuments } from 'yaml';
-import { kubectlOf } from '../../../../support/demo-kubectl.ts';
-import { eventually } from '../../../../support/mysqld-sandbox.ts';
+import { kubectlOf } from '../../../../support/cluster/demo-kubectl.ts';
+import { eventually } from '../../../../support/mysql/mysqld-sandbox.ts';
 import { blocks } from '../../../applications/cluster/applications/guide.ts';
 import { guide } from './clients.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findOnPath } from '@radondb/binaries';
-import { cached } from '../../../../support/cached-programs.ts';
+import { cached } from '../../../../support/machine/cached-programs.ts';
 import { shell, succeeded } from '../../../applications/cluster/applications/guide.ts';
 
 const HERE = import.meta.dirname;

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { findOrphans } from '@radondb/local-runtime';
+import { DemoCluster } from '../../../../support/cluster/radondb-command.ts';
 import { findControlPlane } from '../../../../support/kube/find.ts';
 import { type KubectlResult, kubectl as runKubectl } from '../../../../support/kube/kubectl.ts';
-import { DemoCluster } from '../../../../support/radondb-command.ts';
 
 const SAMPLES = fileURLToPath(new URL('../../../../../manifests/samples/', import.meta.url));
 

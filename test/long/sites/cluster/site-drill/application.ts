@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import mysql from '../../../../support/mysql2.ts';
-import type { Site } from '../../../../support/site.ts';
-import { SteadyWriter } from '../../../../support/steady-writer.ts';
+import mysql from '../../../../support/mysql/mysql2.ts';
+import type { Site } from '../../../../support/sites/site.ts';
+import { SteadyWriter } from '../../../../support/workloads/steady-writer.ts';
 
 export const DNS_NAME = 'shop.example.com';
 

@@ -6,10 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isNotFound } from '@radondb/kube';
 import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
 import { parse } from 'yaml';
-import { kubectlOf } from '../../../../support/demo-kubectl.ts';
+import { kubectlOf } from '../../../../support/cluster/demo-kubectl.ts';
 import { findControlPlane } from '../../../../support/kube/find.ts';
-import { manifest, type Site } from '../../../../support/site.ts';
-import { named, objectOf, withKube } from '../../../../support/site-user.ts';
+import { manifest, type Site } from '../../../../support/sites/site.ts';
+import { named, objectOf, withKube } from '../../../../support/sites/site-user.ts';
 
 const BIN = join(import.meta.dirname, '../../../../../bin');
 
