@@ -10,7 +10,7 @@ import {
   type PeerClient,
   type TlsFiles,
 } from '@radondb/agent-client';
-import type { Finding } from '@radondb/api';
+import type { Finding, MemberReport } from '@radondb/api';
 import { ARCHIVE_INCOMPLETE_FILE, INSTANCE_HEADER } from '@radondb/api/agent-protocol';
 import { Disconnections, HostRestrictions, RouteTable } from '@radondb/proxy';
 import type { Raft } from '@radondb/raft';
@@ -19,10 +19,6 @@ import { spaceOf } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from './config/agent-config.ts';
 import { outgoingAddress } from './config/local-address.ts';
 import type { PodIdentity } from './config/pod-settings.ts';
-import { LastUpload } from './features/backup/archive/last-upload.ts';
-import { leadMigration } from './features/migration/lead.ts';
-import type { MigrationContext } from './features/migration/state.ts';
-import { Verifier } from './features/verify/verifier.ts';
 import type { AddressBook } from './ha/cluster/address-book.ts';
 import { catchUp } from './ha/cluster/catch-up.ts';
 import type { Cluster } from './ha/cluster/cluster.ts';
@@ -64,6 +60,7 @@ import { Monitor } from './ha/member/report/monitor.ts';
 import { viewOf } from './ha/member/report/task-view.ts';
 import { prepareShutdown } from './ha/member/shutdown/prepare.ts';
 import { SiteKeeper } from './ha/member/site/keeper.ts';
+import type { SiteContext } from './ha/member/site/state.ts';
 import { VolumeCheck } from './ha/member/volume/check.ts';
 import {
   hasForgottenEntries,
@@ -81,8 +78,8 @@ import { Link } from './ha/sites/link.ts';
 import { createAgentApi } from './http/agent-api.ts';
 import { listenHttp, listenHttps } from './http/listen.ts';
 import { createMetricsApp } from './http/metrics-app.ts';
-import { createAgentMetrics } from './metrics/agent-metrics.ts';
-import { BACKGROUND_TASKS } from './tasks/index.ts';
+import { type AgentMetrics, createAgentMetrics } from './metrics/agent-metrics.ts';
+import { RunningFeatures } from './running-features.ts';
 import { TaskHost } from './tasks/task-host.ts';
 
 export interface AgentParts {
@@ -113,7 +110,7 @@ const REFRESH_MS = 500;
 
 export class Agent {
   readonly #parts: AgentParts;
-  readonly #context: MigrationContext;
+  readonly #context: SiteContext;
   readonly #client: PeerClient;
   readonly #member: Member;
   readonly #site: SiteKeeper;
@@ -128,7 +125,7 @@ export class Agent {
   readonly #volume: VolumeCheck;
   readonly #supervisor: Supervisor;
   readonly #taskHost: TaskHost;
-  readonly #verifier: Verifier;
+  readonly #features: RunningFeatures;
   readonly #monitor: Monitor;
   readonly #tlsReloader: TlsReloader;
   readonly #logins: LoginCheck;
@@ -138,7 +135,6 @@ export class Agent {
   readonly #fallback: FallbackRouter;
   readonly #absence = new Absence();
   #proxies: Proxies | null = null;
-  #lastUpload: LastUpload | null = null;
   #isStopping = false;
 
   constructor(parts: AgentParts) {
@@ -168,7 +164,11 @@ export class Agent {
     this.#fallback = new FallbackRouter(health);
     this.#context = context;
     cluster.attach(raft, health);
-    const member = new Member(context, () => this.#changed());
+    const member = new Member(
+      context,
+      () => this.#changed(),
+      (signal) => this.#features.copyFromSource(signal),
+    );
     this.#member = member;
     this.#site = new SiteKeeper(context, member);
     this.#peerWatch = new PeerWatch(ports);
@@ -194,9 +194,16 @@ export class Agent {
     const metrics = createAgentMetrics();
     const mysqld = { ...config.listen.admin, ...credentials.agent };
     this.#supervisor = new Supervisor({ log, role: () => view.role() });
-    this.#verifier = new Verifier({ ...parts, view, link: this.#link });
+    this.#features = new RunningFeatures({
+      context,
+      member,
+      view,
+      link: this.#link,
+      registry: metrics.registry,
+      isInContainer: Boolean(parts.identity && !parts.identity.isLocal),
+      taskReport: () => this.#taskHost.reported(),
+    });
     this.#taskHost = new TaskHost({
-      verifier: this.#verifier,
       config,
       credentials,
       server: parts.server.sql,
@@ -208,25 +215,7 @@ export class Agent {
       mysqld,
       registry: metrics.registry,
     });
-    this.#monitor = new Monitor({
-      context,
-      member,
-      raft,
-      metrics,
-      loop: parts.loop,
-      routes: this.#routes,
-      settings: parts.settings,
-      findings: () => this.#findings(),
-      tasks: () => this.#supervisor.statuses(),
-      reported: () => ({
-        ...this.#taskHost.reported(),
-        ...(this.#lastUpload?.report && { archive: this.#lastUpload.report }),
-        verify: this.#verifier.report(),
-        tls: this.#tlsReloader.report,
-      }),
-      proxies: () => this.#proxies,
-      link: () => this.#link.report(),
-    });
+    this.#monitor = this.#createMonitor(metrics);
     this.#loops = this.#safetyLoops();
   }
 
@@ -257,15 +246,18 @@ export class Agent {
       context,
       settings,
       member: this.#member,
-      monitor: this.#monitor,
       peerWatch: this.#peerWatch,
       streams: this.#streams,
       volume: this.#volume,
       instance: this.#parts.gate.instance,
-      verifier: this.#verifier,
     });
+    const status = async (): Promise<MemberReport> =>
+      await this.#features.amendStatus(await this.#monitor.report());
     const isMember = (request: IncomingMessage): Promise<boolean> => this.#admitsToApi(request);
-    const api = createAgentApi(handlers, { routes: this.#routes, log, isMember });
+    const api = createAgentApi(
+      { ...this.#features.handlers, ...handlers, status },
+      { routes: this.#routes, log, isMember },
+    );
     const onHealthStream = (stream: HealthStream): void => this.#streams.add(stream);
     const listeners = [
       await listenHttps(api, { ...config.listen.api, tls, signal, log, onHealthStream, isMember }),
@@ -282,7 +274,6 @@ export class Agent {
       // These exchange state with the health report and with the member's own steps.
       ...agentTasks(false, {
         link: (signal) => this.#link.run(signal),
-        migration: (signal) => leadMigration(context, this.#member, signal),
         backlog: (signal) => sampleBacklog(context, signal, () => this.#sender.changed()),
         logins: (signal) => this.#logins.run(() => this.#loginCircumstances(), signal),
         'flow-control': (signal) => controlFlow(context, signal),
@@ -292,7 +283,7 @@ export class Agent {
       ...agentTasks(true, { proxies: (signal) => proxies.run(signal) }),
       ...agentTasks(false, { 'host-restrictions': (signal) => hosts.run(signal) }),
       ...agentTasks(false, { tls: (signal) => this.#tlsReloader.run(signal) }),
-      ...BACKGROUND_TASKS.map((task) => this.#taskHost.supervised(task)),
+      ...this.#features.tasks.map((task) => this.#taskHost.supervised(task)),
     ];
     await this.#supervisor.run([...this.#loops, ...this.#podTasks(), ...background], signal);
     this.#streams.disconnect();
@@ -307,7 +298,8 @@ export class Agent {
     // A local cluster that stops as a whole has no grace period.
     const grace = switchover && identity ? readGraceMs(identity, config.member, log) : null;
     const budget = Promise.resolve(grace).then(shutdownBudget);
-    const { archived = '' } = this.#taskHost.reported().archive ?? {};
+    const closed = Promise.withResolvers<void>();
+    const featuresStopped = this.#features.stop(closed.promise);
     this.#context.switchoverState.beginTermination();
     this.#sender.changed();
     if (switchover) await prepareShutdown(this.#context, this.#member, budget);
@@ -319,15 +311,12 @@ export class Agent {
     const canFailOver = config.failover.enabled && cluster.state.config.voters.length > 2;
     // Clients that are routed to a primary elsewhere are closed between two statements.
     const drained = switchover ? this.#proxies?.drain() : undefined;
-    const upload = new LastUpload(this.#context, Boolean(identity && !identity.isLocal));
-    this.#lastUpload = upload;
-    let uploaded = Promise.resolve();
-    const onClosed = (): void => {
-      uploaded = upload.run(archived);
-    };
     const killAtMs = beganAtMs + (await budget).killAfterMs;
-    await Promise.all([drained, this.#member.stop(switchover && canFailOver, onClosed, killAtMs)]);
-    await uploaded;
+    await Promise.all([
+      drained,
+      this.#member.stop(switchover && canFailOver, closed.resolve, killAtMs),
+    ]);
+    await featuresStopped;
     const clusterStop = clusterStopOf(cluster.state, this.#health, clock.unixMs());
     if (clusterStop)
       await this.#parts.file
@@ -361,6 +350,24 @@ export class Agent {
     await this.#member.stop();
     await recordWentBack(this.#parts.file);
     throw new VolumeWentBackError();
+  }
+
+  #createMonitor(metrics: AgentMetrics): Monitor {
+    const { raft, loop, settings } = this.#parts;
+    return new Monitor({
+      context: this.#context,
+      member: this.#member,
+      raft,
+      metrics,
+      loop,
+      routes: this.#routes,
+      settings,
+      tasks: () => this.#supervisor.statuses(),
+      reported: () => this.#reported(),
+      updateMetrics: (report) => this.#features.updateMetrics(report),
+      proxies: () => this.#proxies,
+      link: () => this.#link.report(),
+    });
   }
 
   #createGuard(): PeerGuard {
@@ -411,6 +418,7 @@ export class Agent {
       table: this.#health,
       describe: () => ({
         ...describeHealth(this.#context, this.#member, sequence),
+        ...this.#features.health(),
         lateMs: loop.lateMs,
         ...gaps.reported,
         ...(this.#coordinator.wasIsolated && { wasIsolated: true }),
@@ -474,6 +482,16 @@ export class Agent {
   #loginCircumstances(): string {
     const seen = this.#context.observed.observation;
     return [seen?.offline, seen?.readOnly, this.#tlsReloader.report.revision].join();
+  }
+
+  #reported(): Partial<MemberReport> {
+    const features = this.#features.report();
+    return {
+      ...this.#taskHost.reported(),
+      ...features,
+      tls: this.#tlsReloader.report,
+      findings: [...(features.findings ?? []), ...this.#findings()],
+    };
   }
 
   #findings(): readonly Finding[] {

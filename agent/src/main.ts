@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { TlsFiles } from '@radondb/agent-client';
 import { isHeld } from '@radondb/api';
 import { lockDirectory } from '@radondb/raft/node';
-/** The agent's entry point: wiring, signals and exit codes. In a pod, it is PID 1. */
 import { ConfigError, loggedErr, loggedError, messageOf } from '@radondb/runtime';
 import { type Logger as Pino, pino } from 'pino';
 import { Agent } from './agent.ts';
@@ -21,11 +20,13 @@ import { faultOf } from './ha/disk/disk-fault.ts';
 import { VolumeStamps } from './ha/disk/volume-stamps.ts';
 import { dropOutdatedRaftLog } from './ha/member/volume/rejoin.ts';
 import { historyOf } from './ha/mysqld/files/pre-recovery-disk.ts';
-import { createMysqldServer } from './ha/mysqld/index.ts';
 import { InstalledSeries } from './ha/mysqld/installed-series.ts';
+import { createMysqldServer } from './ha/mysqld/mysqld-server.ts';
 import { openSettings } from './ha/settings/open-settings.ts';
 import { withSettings } from './ha/settings/settings.ts';
+import { START_HOOKS } from './running-features.ts';
 import { standardOutput } from './standard-output.ts';
+/** The agent's entry point: wiring, signals and exit codes. In a pod, it is PID 1. */
 
 /** From sysexits.h: the configuration is invalid, and a restart does not help. */
 const EX_CONFIG = 78;
@@ -65,7 +66,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const series = new InstalledSeries(settings.config, pod?.cluster.mysql.version);
   const knowsSeries = series.refresh();
   // This instance only reads mysqld's files, before the cluster log is open.
-  const stopped = createMysqldServer(settings.config, credentials, log);
+  const stopped = createMysqldServer(settings.config, credentials, log, { hooks: START_HOOKS });
   // Lock before member.json is replaced, because a force-deleted pod may still be writing to it.
   const own = join(directory, 'agent');
   await mkdir(own, { recursive: true });
@@ -99,7 +100,10 @@ async function run(settings: Settings, log: Pino): Promise<number> {
     lookup: book.lookup,
     onTick: () => loop.sample(),
   });
-  const server = createMysqldServer(config, credentials, log, undefined, liveSettings?.guard);
+  const server = createMysqldServer(config, credentials, log, {
+    hooks: START_HOOKS,
+    guard: liveSettings?.guard,
+  });
   await knowsSeries;
   const agent = new Agent({
     ...{ config, credentials, clock, log, file, cluster, raft, server, book, recovered },

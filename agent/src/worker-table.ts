@@ -1,14 +1,14 @@
-import type { WorkerMain } from '@radondb/runtime/worker';
+// Generated from the files named NAME.worker.ts by npm run generate.
 
 /** Each module exports `main`. Only the one that runs is loaded. */
-export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([
+export const WORKERS = [
   ['archive-key', () => import('./ha/sites/archive-key.worker.ts')],
-  ['archiver', () => import('@radondb/backup/archiver-worker')],
+  ['archiver', () => import('./features/backup/archive/archiver.worker.ts')],
   ['backup-job', () => import('./features/backup/job/backup-job.worker.ts')],
   ['binlog-endpoint', () => import('./features/change-data-capture/binlog-endpoint.worker.ts')],
   ['drill', () => import('./features/drill/drill.worker.ts')],
   ['init-sql', () => import('./features/init-sql/init-sql.worker.ts')],
-  ['migration', () => import('@radondb/migration/worker')],
+  ['migration', () => import('./features/migration/migration.worker.ts')],
   ['query-logs', () => import('./features/logs/query-logs.worker.ts')],
   ['restore', () => import('./features/backup/restore/restore.worker.ts')],
   ['site-catch-up', () => import('./ha/sites/site-catch-up.worker.ts')],
@@ -17,4 +17,4 @@ export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }
   ['table-restore', () => import('./features/backup/restore/table-restore.worker.ts')],
   ['undo', () => import('./features/undo/undo.worker.ts')],
   ['verify', () => import('./features/verify/verify.worker.ts')],
-]);
+] as const;

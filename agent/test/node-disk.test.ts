@@ -3,13 +3,14 @@ import { existsSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { spaceOf } from '@radondb/runtime/files';
-import { nodeDiskOf, reservedPercentOf } from '../src/config/node-disk.ts';
+import { nodeDiskOf } from '../src/config/node-disk.ts';
 import { isDiskAtRisk } from '../src/ha/core/binlog-purge.ts';
 import {
   classifySpace,
   describeSpace,
   endsStatementBelowBytes,
 } from '../src/ha/core/disk-space.ts';
+import { reservedPercentOf } from '../src/ha/settings/node-reserve.ts';
 
 const aDisk = (freePercentAtStart, totalBytes = 500e9) => ({ freePercentAtStart, totalBytes });
 const hasSecondDevice =

@@ -18,6 +18,7 @@ import { buildFolder, objectsOf, renderDocuments } from './generated/kustomize.t
 import { renderRootPackage } from './generated/root-package.ts';
 import { renderSettingsReference } from './generated/settings-reference.ts';
 import { versionGenerators } from './generated/version.ts';
+import { renderWorkerTable } from './generated/worker-table.ts';
 import { renderDockerfile } from './images/dockerfile.ts';
 import { monitoringGenerators } from './monitoring/generators.ts';
 
@@ -131,6 +132,10 @@ const measurements: readonly Generator[] = [
 /** Everything that is generated in this repository, sorted by output. */
 export const GENERATORS: readonly Generator[] = [
   dockerfile,
+  {
+    output: 'agent/src/worker-table.ts',
+    produce: async () => renderWorkerTable(join(ROOT, 'agent/src')),
+  },
   { output: 'docs/reference/api.md', produce: async () => renderApiReference(KINDS) },
   { output: 'docs/reference/settings.md', produce: async () => renderSettingsReference() },
   ...measurements,

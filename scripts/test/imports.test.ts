@@ -55,3 +55,22 @@ test('a cycle through three nested folders is reported with its imports', () => 
       'low/src/x/b/3.ts imports low/src/x/c/4.ts, low/src/x/c/5.ts imports low/src/x/a/6.ts',
   ]);
 });
+
+test('the failover code imports no feature, and no feature imports another', () => {
+  const files = {
+    ...USES_LOW,
+    'agent/src/features.ts': "export { a } from './features/a/index.ts';",
+    'agent/src/features/a/index.ts': "import './task.ts';\nimport '../../ha/ports.ts';",
+    'agent/src/features/b/index.ts': "import type { A } from '../a/task.ts';",
+    'agent/src/ha/member.ts': "import '../config/one.ts';\nimport '../features/b/index.ts';",
+    'agent/src/http/api.ts': "import '../features.ts';",
+  };
+  assert.deepEqual(
+    problemsOf(files).map((it) => it.split(':')[0]),
+    [
+      'agent/src/features/b/index.ts imports agent/src/features/a/task.ts',
+      'agent/src/ha/member.ts imports agent/src/features/b/index.ts',
+      'agent/src/http/api.ts imports agent/src/features.ts',
+    ],
+  );
+});

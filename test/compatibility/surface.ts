@@ -108,11 +108,12 @@ async function* routes({ read, load, has }) {
   for (const { method, path } of Object.values(endpoints)) yield `route agent ${method} ${path}`;
 }
 
-async function* metrics({ read, load, has }) {
+async function* metrics({ read, load }) {
   const { METRICS } = await load('agent/src/metrics/names.ts');
   for (const [name] of Object.values(METRICS)) yield `metric agent ${name}`;
-  const list = 'agent/src/tasks/index.ts';
-  const tasks = has(list) ? (await load(list)).BACKGROUND_TASKS : [];
+  const tasks = (await load('agent/src/running-features.ts')).FEATURES.flatMap(
+    (it) => it.tasks ?? [],
+  );
   for (const { name } of tasks.flatMap((task) => task.metrics ?? [])) yield `metric agent ${name}`;
   const packages = [
     ['controller', 'controller'],

@@ -3,18 +3,15 @@ import { spawn } from 'node:child_process';
 import { access, mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { getPriority } from 'node:os';
-import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { isEmptyGtids, parseGtidSet } from '@radondb/api';
-import { MYSQLD_NICENESS } from '@radondb/mysql/server';
+import { MYSQLD_NICENESS, MysqldStartError } from '@radondb/mysql/server';
+import { MysqldStateError } from '../../agent/src/ha/mysqld/errors.ts';
 import { RelayWriteback } from '../../agent/src/ha/mysqld/files/relay-writeback.ts';
 import { StartMarker } from '../../agent/src/ha/mysqld/files/start-marker.ts';
-import {
-  createMysqldServer,
-  MysqldStartError,
-  MysqldStateError,
-} from '../../agent/src/ha/mysqld/index.ts';
 import { BASE_FILE, mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
+import { createMysqldServer } from '../../agent/src/ha/mysqld/mysqld-server.ts';
+import { START_HOOKS as hooks } from '../../agent/src/running-features.ts';
 import { DISCONNECTED } from '../support/mysql/disconnected.ts';
 import {
   eventually,
@@ -25,6 +22,7 @@ import {
   openMysqldSandbox,
 } from '../support/mysql/mysqld-sandbox.ts';
 import { adminOf, answerOf } from '../support/mysql/statement.ts';
+import path from 'node:path';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
@@ -92,7 +90,7 @@ describe('the life of a mysqld', { skip }, () => {
       await Promise.reject(Object.assign(new Error('i/o error'), { code: 'EIO' }));
     });
     const log = { debug() {}, info() {}, warn() {}, error() {} };
-    const again = createMysqldServer(config, sandbox.credentials, log, disk);
+    const again = createMysqldServer(config, sandbox.credentials, log, { hooks, writeback: disk });
     try {
       await again.start(NEVER);
       await writeFile(path.join(data, 'relay-log.000001'), Buffer.alloc(2 ** 20));

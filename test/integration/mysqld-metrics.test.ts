@@ -5,15 +5,15 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { EXPORTER_COLLECTORS } from '@radondb/api/v1';
-import pino from 'pino';
 import {
-  type ExporterAccount,
   exporterAccount,
+  type ExporterAccount,
   writeExporterOptions,
 } from '../../agent/src/config/exporter-account.ts';
-import { createMysqldServer } from '../../agent/src/ha/mysqld/index.ts';
+import { createMysqldServer } from '../../agent/src/ha/mysqld/mysqld-server.ts';
 import type { ControlledMysqld } from '../../agent/src/ha/ports.ts';
 import { ServerMetrics } from '../../agent/src/metrics/server-metrics.ts';
+import { START_HOOKS as hooks } from '../../agent/src/running-features.ts';
 import { withExporter } from '../../controller/src/kinds/cluster/resources/exporter.ts';
 import { freePorts } from '../support/machine/ports.ts';
 import { parseExposition, scrape } from '../support/monitoring/exposition.ts';
@@ -27,6 +27,7 @@ import {
   openMysqldSandbox,
   type SandboxMember,
 } from '../support/mysql/mysqld-sandbox.ts';
+import pino from 'pino';
 
 /** Set it to try another version than Debian's. */
 const EXPORTER = process.env['RADONDB_MYSQLD_EXPORTER'] ?? 'prometheus-mysqld-exporter';
@@ -61,7 +62,9 @@ describe('the metrics of mysqld', { skip }, () => {
     member = await sandbox.member('demo-0');
     const { credentials, directory } = sandbox;
     account = exporterAccount(credentials.agent.password);
-    server = createMysqldServer(member.config, { ...credentials, exporter: account }, log);
+    server = createMysqldServer(member.config, { ...credentials, exporter: account }, log, {
+      hooks,
+    });
     await server.initialise(NEVER);
     // The first start also loads the time zones from its init file, and the second one does not.
     for (const isFirst of [true, false]) {
@@ -79,7 +82,12 @@ describe('the metrics of mysqld', { skip }, () => {
     await writeFile(join(directory, 'agent'), credentials.agent.password);
     optionFile = join(directory, 'exporter.cnf');
     await writeExporterOptions(optionFile, directory, member.config.listen.mysql.port);
-    metrics = new ServerMetrics({ config: member.config, sql: () => server.sql, log });
+    metrics = new ServerMetrics({
+      config: member.config,
+      dataFolder: join(member.config.directory, 'mysql'),
+      sql: () => server.sql,
+      log,
+    });
   });
   after(async () => {
     await server?.kill();

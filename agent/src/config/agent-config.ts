@@ -3,7 +3,6 @@
 import type { BackupConfig } from '@radondb/api';
 import type { HaSettings, SiteSettings, WantedMember } from '@radondb/api/agent-protocol';
 import type { ComparedSettings } from '@radondb/api/my-cnf';
-import type { PauseLimits } from '../ha/core/pause.ts';
 import type { NodeDisk } from './node-disk.ts';
 
 /** A program and its leading arguments, such as a dynamic loader followed by mysqld. */
@@ -30,7 +29,7 @@ export interface HaTimes {
   readonly electionTimeoutMaxMs: number;
   readonly leaseMs: number;
   /** How long a primary without a lease stays paused. */
-  readonly pause?: PauseLimits;
+  readonly pause?: { readonly keepMs: number; readonly killMs: number };
   /** A paused mysqld counts as hung after this long without a response. A running one gets 3x. */
   readonly hungAfterMs: number;
   /** The timeout of the liveness write. It must exceed transient disk stalls. */

@@ -1,24 +1,10 @@
-/** What the agent does for each endpoint of its API. */
+/** The endpoints of the failover protocol, the proxies and the settings. Features add their own. */
 
 import { type HealthStreams, PeerRefusedError } from '@radondb/agent-client';
-import { DRILL_CRASH_VARIABLE, type SwitchoverAnswer, type SwitchoverRequest } from '@radondb/api';
+import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
 import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol';
-import {
-  Accounts,
-  checkPassword,
-  NotPrimaryError,
-  readMarkedAccounts,
-} from '@radondb/mysql/accounts';
 import type { HostRestrictions } from '@radondb/proxy';
 import { timeoutSignal } from '@radondb/runtime';
-import { checkBackup, offerDonor } from '../features/backup/backup-source.ts';
-import { restoreHandlers } from '../features/backup/restore/handlers.ts';
-import { readKnownStates } from '../features/events/event-store.ts';
-import type { MigrationContext } from '../features/migration/state.ts';
-import { activityHandlers } from '../features/sessions/handlers.ts';
-import { UndoKeeper } from '../features/undo/keeper.ts';
-import type { Verifier } from '../features/verify/verifier.ts';
-import { hotTablesHandler } from '../features/warming/survey.ts';
 import type { AgentHandlers } from '../http/agent-api.ts';
 import { ApiFailureError } from '../http/api-failure.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
@@ -27,59 +13,28 @@ import type { MemberContext } from './member/context.ts';
 import type { Member } from './member/member.ts';
 import { isSameMembership } from './member/membership/membership.ts';
 import { allowForceApply } from './member/repair/force-apply.ts';
-import type { Monitor } from './member/report/monitor.ts';
-import { servingEpoch, staysReadOnly } from './member/roles.ts';
-import { upgradeChecksOf } from './member/series.ts';
-import { policyReaders } from './member/site/policy-gaps.ts';
-import { unprotectedMembers } from './member/site/unprotected.ts';
 import { SupersededError } from './member/superseded-error.ts';
 import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover/switchover.ts';
 import type { VolumeCheck } from './member/volume/check.ts';
-import { replicaAccounts } from './mysqld/accounts/replica-accounts.ts';
 import { SessionQueries } from './proxy/server-queries.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
 
 export interface HandlerParts {
-  readonly context: MigrationContext;
+  readonly context: MemberContext;
   readonly member: Member;
-  readonly monitor: Monitor;
   readonly peerWatch: PeerWatch;
   readonly streams: HealthStreams;
   readonly hosts: HostRestrictions;
-  readonly verifier: Verifier;
   readonly instance: string;
   readonly volume: VolumeCheck;
   readonly settings: Settings | undefined;
 }
 
 export function createHandlers(parts: HandlerParts): AgentHandlers {
-  const { context, member, monitor, peerWatch, settings } = parts;
-  const { config, credentials, server, clock, log } = context;
-  const { agent, replication } = credentials;
-  const ownUsers = [agent.user, replication.user, ...replicaAccounts(replication.user)];
-  const accounts = new Accounts({
-    write: (options, work) => server.sql.write(options, work),
-    ownUsers,
-    onSessionsEnded: (n) => context.disconnections.record('agent', 'AccessWithdrawn', n),
-    isReadOnly: () => staysReadOnly(context),
-    unprotected: () => unprotectedMembers(context),
-    ...policyReaders(context),
-    inheritsCollation: config.inheritsCollation === true,
-    get applicationUser() {
-      return credentials.application.user;
-    },
-    ...{ clock, log },
-  });
+  const { context, member, peerWatch, settings } = parts;
+  const { config, server } = context;
   const sessions = new SessionQueries(server);
-  const upgradeChecks = upgradeChecksOf(context);
-  const undo = new UndoKeeper(context, () => {
-    requireOpenPrimary(context);
-    if (staysReadOnly(context))
-      throw new SupersededError('An undo needs a writable primary, and spec.readOnly is set');
-  });
   return {
-    ...restoreHandlers(context, monitor),
-    ...activityHandlers(context, ownUsers),
     promise: (request, { signal }) => {
       if (request.clusterId !== config.clusterId)
         throw new SupersededError('the request is for another cluster');
@@ -97,53 +52,19 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
       await Promise.all([waitUntilApplied(context, request, signal), readers]);
     },
     mark: async ({ epoch }) => ({ gtid: await member.mark(epoch) }),
-    events: async (_request, { signal }) => {
-      const use = { what: 'read events', deadlineMs: 2_000, signal };
-      return { events: server.state === 'up' ? await server.sql.write(use, readKnownStates) : [] };
-    },
-    hotTables: hotTablesHandler(context),
     hostPatterns: (_request, { response }) => parts.hosts.answer(response.req.socket.remoteAddress),
     inspectSessions: ({ ids }, { signal }) => sessions.inspect(ids, signal),
     locateSession: ({ id }, { signal }) => sessions.locate(id, signal),
-    backupDonor: (request, { signal }) => offerDonor(context, request, signal),
-    snapshotDonor: async (request, { signal }) => ({
-      member: (await offerDonor(context, request, signal)).member,
-    }),
-    backupCheck: (request) => checkBackup(context, request),
     setMembers: (request) => setMembers(context, request),
     setReadOnly: async ({ readOnly }) => {
       // Always through the log, because this member's state may be out of date.
       await context.cluster.propose({ kind: 'read-only', readOnly }, { timeoutMs: 5_000 });
     },
-    upgradeCheck: (request) => upgradeChecks.check(request),
     silence: (request) => member.silence(request),
     rebuild: (request, { signal }) => member.rebuild(request, signal),
     forceApply: async (request) => allowForceApply(context, request),
-    setMigration: (request) => context.migration.configure(request),
-    verify: async (request) => parts.verifier.request(request),
-    undo: (request, { signal }) => undo.ask(request, signal),
     flush: () => context.flush.request(),
     fence: ({ fenced }) => member.fence(fenced),
-    crash: async ({ drillId }) => {
-      if (drillId !== process.env[DRILL_CRASH_VARIABLE])
-        throw new ApiFailureError(409, 'REFUSED', 'a drill can crash only its own scratch cluster');
-      requireOpenPrimary(context);
-      // Nothing is prepared, so the agent must detect the exit as it does after any other crash.
-      await context.supervisor.kill('Drill');
-    },
-    accounts: async (request, { signal }) => {
-      requireOpenPrimary(context);
-      return await accounts.apply(request, signal);
-    },
-    markedAccounts: async (_request, { signal }) => {
-      requireOpenPrimary(context);
-      const use = { what: 'list the accounts', deadlineMs: 5_000, signal };
-      return await server.sql.write(use, readMarkedAccounts);
-    },
-    checkPassword: (request, { signal }) =>
-      server.sql.write({ what: 'compare a password', deadlineMs: 5_000, signal }, (session) =>
-        checkPassword(session, request),
-      ),
     ...(settings && {
       configure: (request) => settings.apply(request, server, context.logins),
       setSites: ({ sites }) => {
@@ -201,13 +122,4 @@ export async function switchover(
     const message = `The switchover did not complete within ${request.timeoutMs} ms and may still complete. Check which member is the primary before you try again.`;
     throw new ApiFailureError(504, 'TIMEOUT', message);
   }
-}
-
-/** @throws NotPrimaryError unless this member is the primary and accepts clients */
-function requireOpenPrimary(context: MemberContext): void {
-  const { cluster, config } = context;
-  const primary = currentPrimaryship(cluster.state)?.primary ?? null;
-  const isOpen = cluster.state.phase === 'open' && servingEpoch(context) !== null;
-  if (primary !== config.member || !isOpen)
-    throw new NotPrimaryError(primary === config.member ? null : primary);
 }

@@ -7,6 +7,8 @@ import type { CallOptions } from '@radondb/agent-client';
 import type { GtidSet } from '@radondb/api';
 import type { AgentClient, RunningDdl } from '@radondb/api/agent-protocol';
 import type { SettingLiteral } from '@radondb/api/my-cnf';
+import type { Logger } from '@radondb/runtime';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 
 export interface MysqlAddress {
   readonly host: string;
@@ -238,6 +240,18 @@ export interface Loader {
   /** It is not called again once it has returned the GTID set that the data stands for. */
   copy(): Promise<GtidSet>;
   finish(sql: MysqldSql): Promise<void>;
+}
+
+/** What optional features add to each start of mysqld. */
+export interface StartHooks {
+  /** Statements for the init file, which runs outside the binlog and in spite of super_read_only. */
+  initStatements(credentials: AgentCredentials): readonly string[];
+  /** Runs before any client is admitted. If it rejects, the start fails. */
+  beforeClients(started: {
+    readonly sql: Pick<MysqldSql, 'rows'>;
+    readonly config: AgentConfig;
+    readonly log: Logger;
+  }): Promise<void>;
 }
 
 /** Callbacks for the damage that a start of mysqld can reveal. */

@@ -13,8 +13,6 @@ import type { Logger } from '@radondb/runtime';
 import { timeoutSignal } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
 import type { AgentConfig } from '../config/agent-config.ts';
-import { mysqldLayout } from '../ha/mysqld/layout.ts';
-import type { MysqldSql } from '../ha/ports.ts';
 import { statusSamples, type Variables, variableSamples } from './exporter-names.ts';
 import { exposition, type Sample } from './exposition.ts';
 import { METRICS, type MetricKey } from './names.ts';
@@ -27,10 +25,19 @@ const INNODB = `SELECT
   (SELECT COUNT FROM information_schema.innodb_metrics WHERE NAME = 'trx_rseg_history_len') AS history,
   (SELECT COUNT FROM information_schema.innodb_metrics WHERE NAME = 'lock_deadlocks') AS deadlocks`;
 
+interface ServerQueries {
+  rows(
+    what: string,
+    sql: string,
+    options: { signal: AbortSignal },
+  ): Promise<readonly Readonly<Record<string, unknown>>[]>;
+}
+
 export interface ServerMetricsParts {
   readonly config: Pick<AgentConfig, 'directory' | 'tls' | 'link' | 'nodeDisk'>;
+  readonly dataFolder: string;
   /** Null while mysqld is down or known to hang. */
-  readonly sql: () => Pick<MysqldSql, 'rows'> | null;
+  readonly sql: () => ServerQueries | null;
   readonly log: Logger;
 }
 
@@ -43,7 +50,7 @@ export class ServerMetrics {
 
   constructor(parts: ServerMetricsParts) {
     this.#parts = parts;
-    this.#binlogs = new BinlogFiles(mysqldLayout(parts.config.directory).data, BINLOG_INDEX);
+    this.#binlogs = new BinlogFiles(parts.dataFolder, BINLOG_INDEX);
   }
 
   /** Never rejects. What cannot be read before the deadline is left out. */
@@ -90,10 +97,9 @@ export class ServerMetrics {
 
   /** From the files, because SHOW BINARY LOGS takes the lock that commits need. */
   async #readVolume(): Promise<readonly Sample[]> {
-    const { root } = mysqldLayout(this.#parts.config.directory);
     const samples: Sample[] = [];
     try {
-      const { totalBytes, freeBytes } = await spaceOf(root);
+      const { totalBytes, freeBytes } = await spaceOf(this.#parts.config.directory);
       samples.push(sampleOf('volumeCapacity', totalBytes), sampleOf('volumeAvailable', freeBytes));
       samples.push(sampleOf('volumeOnNodeDisk', Number(this.#parts.config.nodeDisk !== undefined)));
       // A binlog can be purged after the index was read.

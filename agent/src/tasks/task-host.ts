@@ -8,15 +8,7 @@ import type { BackgroundTask, TaskContext, TaskMetric, TaskReport } from './task
 export interface TaskHostParts
   extends Pick<
     TaskContext,
-    | 'config'
-    | 'credentials'
-    | 'server'
-    | 'clock'
-    | 'log'
-    | 'view'
-    | 'peers'
-    | 'verifier'
-    | 'disconnections'
+    'config' | 'credentials' | 'server' | 'clock' | 'log' | 'view' | 'peers' | 'disconnections'
   > {
   readonly mysqld: SessionTarget;
   readonly registry: Registry;
@@ -79,7 +71,6 @@ export class TaskHost {
         log,
         view,
         peers,
-        verifier: this.#parts.verifier,
         credentials: this.#parts.credentials,
         server: this.#parts.server,
         disconnections: this.#parts.disconnections,

@@ -1,6 +1,6 @@
 /** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
 
-import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
+import type { Finding } from '@radondb/api';
 import type {
   ArchiveReport,
   BinlogEndpointReport,
@@ -10,14 +10,12 @@ import type {
   WarmthReport,
 } from '@radondb/api/agent-protocol';
 import type { Sessions } from '@radondb/mysql/client';
-import type { Named } from '@radondb/mysql/sql';
 import type { Disconnections } from '@radondb/proxy';
-import type { Clock, Logger, Role, Task } from '@radondb/runtime';
+import type { Clock, Logger, Task } from '@radondb/runtime';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import type { ClusterState } from '../ha/core/cluster-log.ts';
-import type { MysqlObservation, Peers } from '../ha/ports.ts';
-import type { PeerSiteStatus } from '../ha/site-ports.ts';
+import type { MemberView } from '../ha/member-view.ts';
+import type { Peers } from '../ha/ports.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */
 export interface BackgroundTask extends Pick<Task, 'name' | 'runsOn'> {
@@ -30,27 +28,6 @@ export interface TaskMetric {
   readonly name: string;
   readonly help: string;
   readonly labelNames?: readonly string[];
-}
-
-/** A read-only view of the member. Every call returns the current value. */
-export interface MemberView {
-  /** Null while mysqld is neither an open primary nor a replica, and while the agent stops. */
-  role(): Role | null;
-  cluster(): ClusterState;
-  /** The last health report of a member, this one included; null if none has arrived. */
-  health(member: string): { readonly health: MemberHealth; readonly ageMs: number } | null;
-  /** The agent's latest periodic reading of its mysqld. */
-  observation(): MysqlObservation | null;
-  /** The lag beyond an intended delay, on a standby also behind the active site. Null if unknown. */
-  lagMs(): number | null;
-  /** Null while mysqld does not run. */
-  mysqldPid(): number | null;
-  /** When mysqld last ended without a complete shutdown, as a Unix time. */
-  crashedAtMs(): number | null;
-  /** The last status of the other site; null if there is none, or it has not answered yet. */
-  peerSite(): PeerSiteStatus | null;
-  /** Reads the transactions that no failover can undo; null unless this is the open primary. */
-  watermark(): Promise<GtidSet | null>;
 }
 
 /** The fields of the member's report that background tasks fill. */
@@ -79,10 +56,6 @@ export interface TaskContext {
   readonly log: Logger;
   readonly view: MemberView;
   readonly peers: Peers;
-  readonly verifier: {
-    compareGainedKeys(tables: readonly Named[]): void;
-    noteTables(changes: Record<'created' | 'dropped', readonly Named[]>): void;
-  };
   /** The task's own connections to the local mysqld, with `sql_log_bin=0`. */
   readonly sql: Pick<Sessions, 'use'>;
   /** Replaces the task's findings. Each one becomes a condition of the cluster. */

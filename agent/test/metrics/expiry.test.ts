@@ -10,7 +10,12 @@ import { ServerMetrics } from '../../src/metrics/server-metrics.ts';
 test("the expiry of the site link's certificate is exported", async (t) => {
   const folder = temporaryFolder(t);
   const config = { directory: folder, tls: { certFile: join(folder, 'none') }, link: { folder } };
-  const metrics = new ServerMetrics({ config, sql: () => null, log: SILENT });
+  const metrics = new ServerMetrics({
+    config,
+    dataFolder: config.directory,
+    sql: () => null,
+    log: SILENT,
+  });
   assert.doesNotMatch(await metrics.text(), /expiry/);
   const { certificate } = await issueAuthority('site/a', { notBeforeMs: 0, notAfterMs: 2e12 });
   writeFileSync(join(folder, 'tls.crt'), certificate);

@@ -23,7 +23,7 @@ export function allowedImports(architecture: string): Allowed {
 export function importProblems(sources: ReadonlyMap<string, string>, allowed: Allowed): string[] {
   const problems: string[] = [];
   const unused = new Set([...allowed].flatMap(([from, all]) => all.map((to) => `${from} ${to}`)));
-  const folders: FolderImports = new Map();
+  const inPackage: (readonly [file: string, target: string])[] = [];
   const topLevel = new Set(sources.keys().map((file) => file.split('/')[0]));
   const programs = topLevel.difference(new Set(['lib', 'raft']));
   for (const [file, text] of sources) {
@@ -32,7 +32,7 @@ export function importProblems(sources: ReadonlyMap<string, string>, allowed: Al
     for (const [, specifier = ''] of text.matchAll(IMPORT)) {
       const other = /^@radondb\/([^/]+)/.exec(specifier)?.[1];
       const target = posix.join(posix.dirname(file), specifier);
-      if (other === undefined && target.startsWith(`${folder}/`)) record(folders, file, target);
+      if (other === undefined && target.startsWith(`${folder}/`)) inPackage.push([file, target]);
       else if (other === undefined) problems.push(`${file}: import ${specifier} by package name`);
       else if (folder.startsWith('lib/') && programs.has(other))
         problems.push(`${file}: a library must not import the program ${other}`);
@@ -42,7 +42,26 @@ export function importProblems(sources: ReadonlyMap<string, string>, allowed: Al
   }
   for (const pair of unused)
     problems.push(`ARCHITECTURE.md: ${pair.replace(' ', ' does not import ')}`);
+  const folders: FolderImports = new Map();
+  for (const [file, target] of inPackage) {
+    problems.push(...crossedBoundaries(file, target));
+    record(folders, file, target);
+  }
   return [...problems, ...cycles(folders)];
+}
+
+const AGENT_FEATURE = /^agent\/src\/features\/[^/]+\//;
+const BELOW_HA = /^agent\/src\/(?:ha|config|http|metrics|workers)\//;
+const FEATURE_LISTS = ['agent/src/features.ts', 'agent/src/worker-table.ts'];
+
+/** Keeps the failover code independent of the agent's features, and each feature removable. */
+function crossedBoundaries(file: string, target: string): string[] {
+  if (BELOW_HA.test(file) && !BELOW_HA.test(target))
+    return [`${file} imports ${target}: the failover code must not depend on features`];
+  const feature = AGENT_FEATURE.exec(target)?.[0];
+  if (feature !== undefined && !file.startsWith(feature) && !FEATURE_LISTS.includes(file))
+    return [`${file} imports ${target}: only agent/src/features.ts may import a feature`];
+  return [];
 }
 
 /** For each folder, the sibling folders that it imports, each with one example. */

@@ -54,12 +54,13 @@ describe('tables without a primary key', { skip }, () => {
       noteTables: () => {},
     };
     const context = {
-      verifier,
       sql,
       clock: { monotonicMs: () => 0 },
       setFindings: (it) => (findings = it),
     };
-    const running = assert.rejects(primaryKeys.run(stop.signal, context), { name: 'AbortError' });
+    const running = assert.rejects(primaryKeys(verifier).run(stop.signal, context), {
+      name: 'AbortError',
+    });
     t.after(async () => {
       stop.abort();
       await running;

@@ -4,10 +4,11 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { USER_SECTION } from '@radondb/api';
-import { createMysqldServer } from '../../../agent/src/ha/mysqld/index.ts';
+import { createMysqldServer } from '../../../agent/src/ha/mysqld/mysqld-server.ts';
 import { validateConfig } from '../../../agent/src/ha/mysqld/process/validate-config.ts';
 import { CheckedConfig } from '../../../agent/src/ha/settings/checked-config.ts';
 import { readLastGood, saveLastGood } from '../../../agent/src/ha/settings/last-good.ts';
+import { START_HOOKS as hooks } from '../../../agent/src/running-features.ts';
 import {
   DEADLINE_MS,
   findRealMysqld,
@@ -50,7 +51,7 @@ describe('the last good settings', { skip: real.reason ?? false }, () => {
       validate: () => validateConfig(config),
       log,
     });
-    const server = createMysqldServer(config, sandbox.credentials, log, undefined, checked);
+    const server = createMysqldServer(config, sandbox.credentials, log, { hooks, guard: checked });
     try {
       await server.start(NEVER);
       const [{ backLog }] = await server.sql.rows('test', 'SELECT @@back_log AS backLog');

@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { promisify } from 'node:util';
 import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/binaries';
 import type { Logger } from '@radondb/runtime';
@@ -12,13 +11,15 @@ import {
   type AgentCredentials,
   HA_TIMES,
 } from '../../../agent/src/config/agent-config.ts';
-import { createMysqldServer } from '../../../agent/src/ha/mysqld/index.ts';
+import { createMysqldServer } from '../../../agent/src/ha/mysqld/mysqld-server.ts';
 import { isStoppedProcess } from '../../../agent/src/ha/mysqld/process/process-state.ts';
 import type { ControlledMysqld, ReplicationSource } from '../../../agent/src/ha/ports.ts';
+import { START_HOOKS as hooks } from '../../../agent/src/running-features.ts';
 import { freePorts } from '../machine/ports.ts';
 import { waiting } from '../wait.ts';
-import mysql, { type Connection } from './mysql2.ts';
 import { dataTemplate, templateSecret } from './mysqld-template.ts';
+import path from 'node:path';
+import mysql, { type Connection } from './mysql2.ts';
 
 const run = promisify(execFile);
 
@@ -102,7 +103,7 @@ export async function openMysqldSandbox(
       tls,
     });
     const create = (): ControlledMysqld => {
-      const server = createMysqldServer(config, credentials, options.log ?? SILENT);
+      const server = createMysqldServer(config, credentials, options.log ?? SILENT, { hooks });
       servers.push(server);
       return server;
     };

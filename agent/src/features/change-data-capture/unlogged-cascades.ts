@@ -6,8 +6,8 @@ import type { Session } from '@radondb/mysql/client';
 import { isUserSchema } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
 import { untilEnabled } from '../../config/until-enabled.ts';
+import { pacer } from '../../tasks/pacer.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
-import { pacer } from '../verify/primary-keys.ts';
 
 const QUERY_MS = 600_000;
 /** Reads the data dictionary only and opens no table. */

@@ -13,18 +13,19 @@ import {
   type ClosedBinlog,
   isDiskAtRisk,
   isSpaceShort,
-  type PurgePlan,
   planPurge,
+  type PurgePlan,
   replicatingMembers,
 } from '../../ha/core/binlog-purge.ts';
 import { retainedAfter } from '../../ha/core/clone.ts';
+import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
 import { type FillingSpace, lowBelowBytes } from '../../ha/core/disk-space.ts';
 import { FillRate } from '../../ha/core/fill-rate.ts';
 import { readConsumers } from '../../ha/disk/binlog-consumers-file.ts';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
+import { isArchiving, primaryArchive } from '../../tasks/primary-archive.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
-import { archiverInput, primaryArchive } from '../backup/archive/archive-input.ts';
-import { endConsumerDumps } from '../change-data-capture/binlog-account.ts';
+import { endConsumerDumps } from './end-consumer-dumps.ts';
 import { StatementGuard } from './statement-guard.ts';
 
 const INTERVAL_MS = 2_000;
@@ -175,7 +176,7 @@ async function consumersOf(
     if (name !== config.member) has.set(name, retainedAfter(view.health(name)?.health));
   if (state.site?.role === 'active' && config.sites !== undefined)
     has.set('the standby site', view.peerSite()?.status.executed);
-  if (archiverInput(context) !== null)
+  if (isArchiving(config, state) && currentPrimaryship(state) !== null)
     has.set('the archive', (await primaryArchive(context, signal))?.archived);
   // Without a running endpoint, as on a standby site, nothing else expires the list.
   const known = config.binlogEndpoint === true ? await readConsumers(config.directory) : [];

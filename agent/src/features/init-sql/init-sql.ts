@@ -14,7 +14,7 @@ const POLL_MS = 1_000;
 const MISSING = 'Waiting for the script: its ConfigMap, Secret or key does not exist.';
 const READ_ONLY = 'Waiting until spec.readOnly is false.';
 
-export const initSql: BackgroundTask = {
+export const runInitSql: BackgroundTask = {
   name: 'init-sql',
   runsOn: 'primary',
   async run(signal, context) {

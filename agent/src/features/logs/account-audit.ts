@@ -1,7 +1,6 @@
 /** Which accounts this member audits. The start of mysqld and the tasks for the logs share it. */
 import { DEFAULT_LOG_SETTINGS, type LogSettings } from '@radondb/api/logs';
 import { readPolicies } from '@radondb/mysql/accounts';
-import type { Session } from '@radondb/mysql/client';
 
 /** Sessions outlive their account for a moment, and so auditing outlives its policy. */
 export const LINGER_MS = 30_000;
@@ -9,6 +8,8 @@ export const LINGER_MS = 30_000;
 const STAYS_ON_MS = 5_000;
 const IS_PLAIN_MODE = `SELECT CONCAT(@@GLOBAL.sql_mode, @@GLOBAL.init_connect)
   NOT REGEXP 'ANSI|NO_BACKSLASH_ESCAPES|sql_mode' AS plain`;
+
+type Reader = Parameters<typeof readPolicies>[0];
 
 export interface AuditedAccount {
   readonly user: string;
@@ -56,7 +57,7 @@ export class AccountAudit {
     return { byUser: this.#known, isPlainMode: this.#isPlainMode };
   }
 
-  async refresh(session: Pick<Session, 'rows'>): Promise<void> {
+  async refresh(session: Reader): Promise<void> {
     const rows = async (sql: string) => {
       const found = await session.rows(sql);
       this.hasPolicyTable = true;
@@ -77,7 +78,7 @@ export class AccountAudit {
   }
 
   /** Also switches the general log on, for a member without a role. Otherwise a task does that. */
-  async prepare(session: Pick<Session, 'rows'>, logs: LogSettings | undefined): Promise<void> {
+  async prepare(session: Reader, logs: LogSettings | undefined): Promise<void> {
     await this.refresh(session);
     const { output } = this.settings(logs);
     if (this.isOn)

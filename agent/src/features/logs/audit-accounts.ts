@@ -5,12 +5,13 @@ import type { Session } from '@radondb/mysql/client';
 import { tickOrThrow } from '@radondb/runtime';
 import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
 import { isStandby } from '../../ha/core/site.ts';
+import type { MemberView } from '../../ha/member-view.ts';
 import { ignoreServerDown } from '../../tasks/server-down.ts';
-import type { BackgroundTask, MemberView } from '../../tasks/task.ts';
+import type { BackgroundTask } from '../../tasks/task.ts';
 import {
   type AccountAudit,
-  type AuditedAccount,
   accountAuditOf,
+  type AuditedAccount,
   LINGER_MS,
 } from './account-audit.ts';
 import { Batcher } from './batch.ts';

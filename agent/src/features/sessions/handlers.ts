@@ -3,21 +3,22 @@ import { isKillableSql, readPolicies } from '@radondb/mysql/accounts';
 import { readActivity } from '@radondb/mysql/activity';
 import { Turn } from '@radondb/runtime';
 import type { Needs } from '../../ha/member/context.ts';
+import { ownUsersOf } from '../../ha/mysqld/accounts/internal-accounts.ts';
 import { endSession } from '../../ha/mysqld/sql/disk-writers.ts';
 import type { AgentHandlers } from '../../http/agent-api.ts';
 import { ApiFailureError } from '../../http/api-failure.ts';
-import { historyFolder, readHistoryFiles } from '../history/files.ts';
 
 const QUERY_MS = 10_000;
 
-export function activityHandlers(
-  { server, config, log }: Needs<'server' | 'config' | 'log'>,
-  ownUsers: readonly string[],
-): Pick<AgentHandlers, 'activity' | 'history' | 'killSession'> {
+export function sessionHandlers({
+  server,
+  config,
+  credentials,
+  log,
+}: Needs<'server' | 'config' | 'credentials' | 'log'>): AgentHandlers {
+  const ownUsers = ownUsersOf(credentials);
   // Several viewers share one of the agent's connections.
   const sampling = new Turn();
-  // On a stalled disk, readers must not occupy the threads that raft needs for its own files.
-  const reading = new Turn();
   const refusal = (message: string) => new ApiFailureError(409, 'REFUSED', message);
   const running = () => {
     if (server.state !== 'up') throw refusal(`mysqld is not running on ${config.member}`);
@@ -33,12 +34,6 @@ export function activityHandlers(
         );
         const people = policies.flatMap(({ user, person }) => (person ? [[user, person]] : []));
         return { ...activity, people };
-      }),
-    history: (request, { signal }) =>
-      reading.take(async () => {
-        signal.throwIfAborted();
-        const answer = await readHistoryFiles(historyFolder(config.directory), request);
-        return { ...answer, isOff: config.noHistory === true };
       }),
     killSession: ({ id }, { signal }) =>
       running().write(

@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describeDisabledEngines } from '@radondb/api/status';
 import { TABLES_OF_DISABLED_ENGINES } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
+import { pacer } from '../../tasks/pacer.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
-import { pacer } from '../verify/primary-keys.ts';
 
 const QUERY_MS = 600_000;
 

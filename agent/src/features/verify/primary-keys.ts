@@ -9,16 +9,13 @@ import { escapeControls } from '@radondb/api/logs';
 import { only, type Session } from '@radondb/mysql/client';
 import { isUserSchema } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
+import { pacer } from '../../tasks/pacer.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
 import { GainedKeys } from './gained-keys.ts';
+import type { Verifier } from './verifier.ts';
 
-const INTERVAL_MS = 10_000;
 /** The counters miss DDL in prepared statements and stored routines. */
 const RECHECK_MS = 600_000;
-/** In the long run, the pauses are this many times as long as the checks. */
-const PAUSE_FACTOR = 100;
-/** Applies to checks of several minutes, which would otherwise run most of the time. */
-const LEAST_PAUSE_FACTOR = 10;
 /** A check that times out starts again within a minute, so the limit must suit the largest schema. */
 const QUERY_MS = 3_600_000;
 
@@ -35,10 +32,12 @@ const WITHOUT_KEY = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM informat
   WHERE TABLE_TYPE = 'BASE TABLE' AND ${isUserSchema('TABLE_SCHEMA')}
   EXCEPT SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS WHERE COLUMN_KEY = 'PRI'`;
 
-export const primaryKeys: BackgroundTask = {
+export const primaryKeys = (
+  verifier: Pick<Verifier, 'compareGainedKeys' | 'noteTables'>,
+): BackgroundTask => ({
   name: 'primary-keys',
   runsOn: 'primary',
-  async run(signal, { sql, clock, setFindings, verifier }) {
+  async run(signal, { sql, clock, setFindings }) {
     const gainedKeys = new GainedKeys();
     const use = { what: 'find tables without a primary key', deadlineMs: QUERY_MS, signal };
     let checked = { ddlCount: '', atMs: Number.NEGATIVE_INFINITY };
@@ -57,24 +56,7 @@ export const primaryKeys: BackgroundTask = {
       await delay(pauseAfter(clock.monotonicMs() - beganAtMs), undefined, { signal });
     }
   },
-};
-
-/**
- * Gives the pause after each check. Up to RECHECK_MS of pauses can be owed, so that a check that
- * has waited for a lock or a processor for a few seconds does not delay the next one by minutes.
- */
-export function pacer(): (tookMs: number) => number {
-  let owedMs = 0;
-  return (tookMs) => {
-    owedMs = Math.min(
-      Math.max(2 * RECHECK_MS, LEAST_PAUSE_FACTOR * tookMs),
-      owedMs + PAUSE_FACTOR * tookMs,
-    );
-    const pauseMs = Math.max(INTERVAL_MS, owedMs - RECHECK_MS);
-    owedMs = Math.max(0, owedMs - pauseMs);
-    return pauseMs;
-  };
-}
+});
 
 export async function tablesWithoutKey(session: Session): Promise<readonly string[]> {
   await session.execute('SET SESSION show_gipk_in_create_table_and_information_schema=ON');

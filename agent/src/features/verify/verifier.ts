@@ -13,16 +13,15 @@ import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
 import type { ServerLogin } from '@radondb/mysql/client';
 import { type Named, printable } from '@radondb/mysql/sql';
-import type { Clock, Logger } from '@radondb/runtime';
-import { pause } from '@radondb/runtime';
+import { type Clock, type Logger, pause } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import type { AddressBook } from '../../ha/cluster/address-book.ts';
 import { currentPrimaryship, readersOf } from '../../ha/core/cluster-log.ts';
 import { upstreamOf } from '../../ha/core/site.ts';
+import type { MemberView } from '../../ha/member-view.ts';
 import { verifyAccount } from '../../ha/mysqld/accounts/verify-account.ts';
 import { mysqlTlsPaths } from '../../ha/mysqld/tls-paths.ts';
 import type { Link } from '../../ha/sites/link.ts';
-import type { MemberView } from '../../tasks/task.ts';
 import { startWorker } from '../../workers/start-worker.ts';
 import type { VerifyInput, VerifyProgress } from './verify.worker.ts';
 
@@ -33,7 +32,7 @@ export interface VerifierParts {
   readonly link: Pick<Link, 'withReader'>;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly book?: AddressBook;
+  readonly book?: Pick<AddressBook, 'of'>;
 }
 
 interface Job extends VerifyRequest {

@@ -1,4 +1,4 @@
-/** Carries out the scans that core/warming.ts plans, one short step at a time. */
+/** Carries out the scans that features/warming/core/warming.ts plans, one short step at a time. */
 import type { HotTable, WarmthReport } from '@radondb/api/agent-protocol';
 import { MysqlStatementError, type Session } from '@radondb/mysql/client';
 import { printable } from '@radondb/mysql/sql';

@@ -9,7 +9,7 @@ import { LongWork } from './long-work.ts';
 import { PrimaryState } from './primary/state.ts';
 import { RepairRequests } from './repair/requests.ts';
 import { ReplicaState } from './replica/state.ts';
-import { SiteState } from './site/state.ts';
+import { type SiteContext, SiteState } from './site/state.ts';
 import { FlushBeforeStop } from './supervisor/flush.ts';
 import { MysqldSupervisor } from './supervisor/supervisor.ts';
 import { SwitchoverState } from './switchover/state.ts';
@@ -28,7 +28,7 @@ type State =
 
 export function createContext(
   ports: Omit<MemberContext, State> & { readonly server: ControlledMysqld },
-): MigrationContext {
+): SiteContext {
   const findings = new Findings(ports.log);
   const observed = new ObservedState(ports.disconnections);
   const work = new LongWork(ports);
@@ -44,6 +44,5 @@ export function createContext(
     replicaState: new ReplicaState(),
     switchoverState: new SwitchoverState(),
     otherSite: new SiteState(ports),
-    migration: new MigrationState(),
   };
 }

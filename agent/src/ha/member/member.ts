@@ -44,6 +44,7 @@ import { servingEpoch } from './roles.ts';
 import { quiescePrimary } from './shutdown/quiesce.ts';
 import { prepareLead, rebuildLead } from './site/lead.ts';
 import { chooseNextLead, moveLead } from './site/move-lead.ts';
+import type { SiteContext } from './site/state.ts';
 import { ACTIONS, afterFailure, type RepeatedFailure, whyFailing } from './step-failure.ts';
 import { memberView, pendingRecordChanges } from './step-input.ts';
 import { type Stopwatch, stopwatch } from './stopwatch.ts';
@@ -56,10 +57,11 @@ const IDLE_MS = 250;
 const RETRY_MS = { baseMs: 50, maxMs: 5_000 };
 
 export class Member {
-  readonly #context: MigrationContext;
+  readonly #context: SiteContext;
   readonly #turn = new Turn();
   readonly #bell = new Bell();
   readonly #onChange: () => void;
+  readonly #copyFromSource: (signal: AbortSignal) => Promise<void>;
   #running: {
     readonly step: MemberStep;
     readonly epoch: number;
@@ -72,8 +74,16 @@ export class Member {
   #repeated: RepeatedFailure | null = null;
   #stopped = false;
 
-  /** `onChange` is called whenever what this member would report has changed. */
-  constructor(context: MigrationContext, onChange: () => void) {
+  /**
+   * @param onChange is called whenever what this member would report has changed
+   * @param copyFromSource fills the empty lead of a migrating cluster
+   */
+  constructor(
+    context: SiteContext,
+    onChange: () => void,
+    copyFromSource: (signal: AbortSignal) => Promise<void>,
+  ) {
+    this.#copyFromSource = copyFromSource;
     this.#context = context;
     this.#onChange = onChange;
     context.server.onExit((exit) => this.#exited(exit));
@@ -423,7 +433,7 @@ export class Member {
       repair.record(supervisor.hasData ? 'ClusterRestored' : 'NoData', step.why);
     const clone = (): Promise<void> => cloneData(context, step, () => this.#copyChanged(), signal);
     if (step.primaryship.primary !== config.member) return await clone();
-    const copy = isMigrating(cluster.state) ? () => copyFromSource(context, signal) : clone;
+    const copy = isMigrating(cluster.state) ? () => this.#copyFromSource(signal) : clone;
     await rebuildLead(context, copy, signal);
   }
 

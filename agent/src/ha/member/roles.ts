@@ -1,6 +1,7 @@
 /** Read-only questions about the current role of this member. */
 
 import { loginRefusalOf } from '@radondb/api/agent-protocol';
+import { NotPrimaryError } from '@radondb/mysql/accounts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import { cautiousDrainMs, SIGNIFICANT_MS } from '../core/time-to-open.ts';
@@ -66,4 +67,15 @@ export function isLeading(
 /** Whether this member's volume hangs, fails or is read-only. */
 export function hasDiskFault({ findings }: Needs<'findings'>): boolean {
   return findings.has('DiskHealthy');
+}
+
+/** @throws NotPrimaryError unless this member is the primary and accepts clients */
+export function requireOpenPrimary(
+  context: Needs<'cluster' | 'config' | 'primaryState' | 'server'>,
+): void {
+  const { cluster, config } = context;
+  const primary = currentPrimaryship(cluster.state)?.primary ?? null;
+  const isOpen = cluster.state.phase === 'open' && servingEpoch(context) !== null;
+  if (primary !== config.member || !isOpen)
+    throw new NotPrimaryError(primary === config.member ? null : primary);
 }

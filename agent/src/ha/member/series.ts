@@ -1,13 +1,9 @@
 /** What a member does and reports about MySQL series. The decisions are in core/series.ts. */
 
 import { type MemberReport, seriesDiffer, seriesOf } from '@radondb/api';
-import { Sessions } from '@radondb/mysql/client';
-import { UpgradeChecks } from '../../features/upgrade-check/checks.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { ELECTION_PATIENCE_MS, neededSeries, whyNotSwitchTo } from '../core/series.ts';
 import type { Needs } from './context.ts';
-
-const CHECK_MS = 3_600_000;
 
 /** The field `series` of a promise, a health report and an `open` entry. */
 export function seriesField({ series }: Needs<'series'>): { readonly series?: string } {
@@ -79,21 +75,4 @@ export function seriesObjections(
     if (why !== null) objections.set(member, why);
   }
   return objections;
-}
-
-/** Each check has a connection of its own, which ends with it. */
-export function upgradeChecksOf(
-  context: Needs<'clock' | 'config' | 'credentials' | 'observed' | 'server'>,
-): UpgradeChecks {
-  const { clock, server, config, credentials, observed } = context;
-  return new UpgradeChecks({
-    clock,
-    classicHashing: config.classicHashing,
-    series: () => (server.state === 'up' ? seriesOf(observed.observation?.version) : undefined),
-    withSession: async (work) => {
-      const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
-      const use = { what: 'upgrade check', deadlineMs: CHECK_MS };
-      return await sessions.use(use, work).finally(() => sessions.close());
-    },
-  });
 }

@@ -1,7 +1,6 @@
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { GtidSet } from '@radondb/api/gtid';
-import { refuseExpired } from '@radondb/mysql/accounts';
 import { BINLOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
 import { type MysqldProcess, runServer, stopServer, withAioFallback } from '@radondb/mysql/server';
 import { type Logger, Turn, timeoutSignal } from '@radondb/runtime';
@@ -19,6 +18,7 @@ import type {
   RecoveryFindings,
   ReplicationSource,
   RewindOutcome,
+  StartHooks,
 } from '../ports.ts';
 import { linkUser } from '../site-ports.ts';
 import { removeInitFile } from './accounts/init-file.ts';
@@ -72,15 +72,20 @@ const IGNORE_FINDINGS: RecoveryFindings = {
 
 type ExitListener = Parameters<MysqldServer['onExit']>[0];
 
+export interface MysqldServerOptions {
+  readonly hooks: StartHooks;
+  readonly writeback?: RelayWriteback;
+  readonly guard?: StartGuard | undefined;
+}
+
 /** Call it from the main thread: with setpriv, mysqld dies with the thread that spawned it. */
 export function createMysqldServer(
   config: AgentConfig,
   credentials: AgentCredentials,
   log: Logger,
-  writeback: RelayWriteback = new RelayWriteback(mysqldLayout(config.directory).data),
-  guard: StartGuard = UNGUARDED,
+  options: MysqldServerOptions,
 ): ControlledMysqld {
-  return new MysqldServerAdapter(config, credentials, log, writeback, guard);
+  return new MysqldServerAdapter(config, credentials, log, options);
 }
 
 class MysqldServerAdapter implements ControlledMysqld {
@@ -93,6 +98,7 @@ class MysqldServerAdapter implements ControlledMysqld {
   readonly #writeback: RelayWriteback;
   readonly #strict: StrictRelayLog;
   readonly #guard: StartGuard;
+  readonly #hooks: StartHooks;
   readonly #disk = new DiskActivity();
   readonly #listeners: ExitListener[] = [];
   #onKill: (reason: AdapterKillReason) => void = () => {};
@@ -114,8 +120,7 @@ class MysqldServerAdapter implements ControlledMysqld {
     config: AgentConfig,
     credentials: AgentCredentials,
     log: Logger,
-    writeback: RelayWriteback,
-    guard: StartGuard,
+    { hooks, writeback, guard = UNGUARDED }: MysqldServerOptions,
   ) {
     this.#config = config;
     this.#credentials = credentials;
@@ -127,7 +132,8 @@ class MysqldServerAdapter implements ControlledMysqld {
     const gate = { dataFolder: this.#layout.data, host: admin.host, ...outgoingAddress(mysql) };
     this.#strict = new StrictRelayLog(gate, log, () => this.#killFor('RelayGateFailed'));
     this.#sql = this.#connection(this.#layout.data);
-    this.#writeback = writeback;
+    this.#hooks = hooks;
+    this.#writeback = writeback ?? new RelayWriteback(this.#layout.data);
     this.#guard = guard;
   }
 
@@ -200,6 +206,7 @@ class MysqldServerAdapter implements ControlledMysqld {
         [...closed, ...schedulerArgs(myCnf), ...logArgs(this.#config.logs)],
         this.#credentials,
         this.#layout.temporary,
+        this.#hooks.initStatements(this.#credentials),
       );
       await this.#strict.beforeStart(found);
       const relayed = await newestRelayed(this.#layout, this.#log);
@@ -240,16 +247,7 @@ class MysqldServerAdapter implements ControlledMysqld {
         await this.#strict.afterStart(this.#sql, relayed);
         await timeZones.finish(this.#sql);
         await prepareHashing(this.#sql, this.#config, this.#log);
-        // Only the data says whether an account is audited, and no client is admitted yet.
-        await accountAuditOf(this.#config.directory).prepare(
-          { rows: (sql) => this.#sql.rows('prepare to audit accounts', sql) },
-          this.#config.logs,
-        );
-        // An account can have expired while this member was down. A task repeats this.
-        const rows = (sql: string) => this.#sql.rows('refuse expired accounts', sql);
-        await refuseExpired({ rows }, Date.now()).catch((error: unknown) =>
-          this.#log.warn({ error }, 'cannot check for expired accounts'),
-        );
+        await this.#hooks.beforeClients({ sql: this.#sql, config: this.#config, log: this.#log });
         if (child.ended) throw new MysqldStateError('mysqld exited immediately after starting');
         this.#state = 'up';
         this.#log.info(

@@ -22,10 +22,10 @@ import {
 import { settingsRejected } from '@radondb/api/status';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import type { AgentConfig } from '../../config/agent-config.ts';
-import { reservedPercentOf } from '../../config/node-disk.ts';
 import type { StartGuard } from '../mysqld/process/start-guard.ts';
 import type { SettingChange } from '../ports.ts';
 import { type CheckedConfig, isSameConfig } from './checked-config.ts';
+import { reservedPercentOf } from './node-reserve.ts';
 import { settingChanges } from './setting-changes.ts';
 
 /** The settings cannot be applied now, or not at all; `details` says which. */

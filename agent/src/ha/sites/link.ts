@@ -18,10 +18,10 @@ import { type ServerLogin, Sessions } from '@radondb/mysql/client';
 import { type Clock, type Logger, messageOf, tick } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
-import type { MemberView } from '../../tasks/task.ts';
 import type { AddressBook } from '../cluster/address-book.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import type { Promotion } from '../core/site-step.ts';
+import type { MemberView } from '../member-view.ts';
 import { SITE_VERIFY_USER, verifyAccount } from '../mysqld/accounts/verify-account.ts';
 import type { ReplicationSource } from '../ports.ts';
 import {

@@ -3,9 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { intersectGtids, isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
 import type { ArchiverInput, HoleMessage } from '@radondb/backup/archiver';
 import { currentPrimaryship } from '../../../ha/core/cluster-log.ts';
+import { primaryArchive } from '../../../tasks/primary-archive.ts';
 import type { BackgroundTask, TaskContext } from '../../../tasks/task.ts';
 import { startWorker } from '../../../workers/start-worker.ts';
-import { archiverInput, primaryArchive } from './archive-input.ts';
+import { archiverInput } from './archive-input.ts';
 
 const INTERVAL_MS = 5_000;
 /** The primary reads the store at least once a minute, and then no longer asks. */

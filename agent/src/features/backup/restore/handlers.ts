@@ -4,24 +4,16 @@ import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol';
 import { describeRestoreProgress } from '@radondb/api/status';
 import type { MemberContext, Needs } from '../../../ha/member/context.ts';
 import { liveEpoch } from '../../../ha/member/epoch-mark.ts';
-import type { Monitor } from '../../../ha/member/report/monitor.ts';
 import { SupersededError } from '../../../ha/member/superseded-error.ts';
 import type { AgentHandlers } from '../../../http/agent-api.ts';
-import { RestoreKeeper } from './keeper.ts';
+import type { RestoreKeeper } from './keeper.ts';
 
 const DENY_MS = 5_000;
 /** The pod is deleted within seconds, unless the controller has stopped or canceled the cutover. */
 const DRAINED_FOR_MS = 30_000;
 
-type Names = 'status' | 'stageRestore' | 'discardRestore' | 'drain' | 'planRestore' | 'find';
-
-export function restoreHandlers(
-  context: MemberContext,
-  monitor: Monitor,
-): Required<Pick<AgentHandlers, Names>> {
-  const keeper = new RestoreKeeper(context);
+export function restoreHandlers(context: MemberContext, keeper: RestoreKeeper): AgentHandlers {
   return {
-    status: async () => withRestore(await monitor.report(), await keeper.report()),
     stageRestore: (request) => keeper.stage(request),
     discardRestore: ({ id }) => keeper.discard(id),
     drain: async (request, { signal }) => {
@@ -34,7 +26,7 @@ export function restoreHandlers(
 }
 
 /** A member without data reports the progress of its restore as its state. */
-function withRestore(report: MemberReport, restore: RestoreReport | null): MemberReport {
+export function withRestore(report: MemberReport, restore: RestoreReport | null): MemberReport {
   if (restore === null || report.disk?.hasData !== false) return { ...report, restore };
   const { state, failure, progress } = restore;
   if (failure !== undefined) return { ...report, restore, state: 'failed', why: failure.message };

@@ -2,7 +2,7 @@
  * The one place that accepts requests to replace this member's data. A request changes nothing on
  * disk. `core/member-step.ts` decides when to act on it, and `rewind.ts` or `clone.ts` does so.
  * The lead of a migration copies its source instead. A restore and its undo replace the data before
- * the member starts (mysqld/pre-recovery-disk.ts).
+ * the member starts (mysqld/files/pre-recovery-disk.ts).
  */
 
 import type { GtidSet } from '@radondb/api';

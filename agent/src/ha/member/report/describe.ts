@@ -38,23 +38,18 @@ import { hasDiskFault, isElected, isLead, isLeading, servingEpoch } from '../rol
 import { recentDdl } from '../running-ddl.ts';
 import { seriesField, seriesReport } from '../series.ts';
 import { siteField } from '../site/report.ts';
+import type { SiteContext } from '../site/state.ts';
 import { uncleanStopFindings } from '../supervisor/stop.ts';
 import { isSwitchingOver } from '../switchover/drain-clients.ts';
 import { areIdleSessionsLeaving } from '../switchover/drain-idle.ts';
 import { areReadersLeaving } from '../switchover/drain-readers.ts';
 import { commitReport, fitnessFields } from './fitness.ts';
 
+/** The feature `logs` adds this capability while the member is writing the general log. */
 const WITHOUT_AUDIT = CAPABILITIES.filter((it) => it !== 'account-audit-v1');
 
-/** The primary unlocks an audited account only when every member is already logging. */
-function auditFields(directory: string, seen: MysqlObservation | null) {
-  const auditsAccounts = accountAuditOf(directory).isOn;
-  const capabilities = auditsAccounts && seen?.hasGeneralLog ? CAPABILITIES : WITHOUT_AUDIT;
-  return { capabilities, ...(auditsAccounts && { auditsAccounts }) };
-}
-
 export function describeHealth(
-  context: MigrationContext,
+  context: SiteContext,
   member: Member,
   sequence: number,
 ): MemberHealth {
@@ -92,7 +87,7 @@ export function describeHealth(
     candidate: unable === null,
     why: whyOf(context, member, unable),
     sequence,
-    ...auditFields(config.directory, seen),
+    capabilities: WITHOUT_AUDIT,
     bootId: file.record.bootId,
     purged: seen === null ? '' : formatGtidSet(seen.purged),
     executed: seen === null ? '' : formatGtidSet(seen.executed),
@@ -102,7 +97,7 @@ export function describeHealth(
 }
 
 function readFields(
-  context: MigrationContext,
+  context: SiteContext,
 ): Pick<MemberHealth, 'synced' | 'lagging' | 'awaitsElection'> {
   const { config, cluster, observed, logins } = context;
   // A delayed reader gets only the clients that connect to it by name.
@@ -120,7 +115,7 @@ function readFields(
 }
 
 /** Whether this member accepts read clients, and its lag does not exclude it. */
-export function isReadable(context: MigrationContext): boolean {
+export function isReadable(context: SiteContext): boolean {
   return readStateOf(context) === 'serving';
 }
 
@@ -171,7 +166,7 @@ export interface ReportExtras {
 }
 
 export function describeMember(
-  context: MigrationContext,
+  context: SiteContext,
   member: Member,
   extras: ReportExtras,
 ): MemberReport {
@@ -222,7 +217,6 @@ export function describeMember(
     ...(context.logins && { logins: context.logins.report }),
     ...readOnlyField(context),
     ...siteField(context),
-    ...migrationField(context),
     ...seriesReport(context),
     endpoints: endpointsOf(context),
     ...repairReport(context),
@@ -245,14 +239,13 @@ export function describeMember(
   };
 }
 
-function findingsOf(context: MigrationContext): readonly Finding[] {
+function findingsOf(context: SiteContext): readonly Finding[] {
   const { supervisor, file } = context;
   return [
     ...context.findings.values(),
     ...unsoundFindings(context),
     ...(supervisor.isStopping ? [] : uncleanStopFindings(file.record, context.clock.unixMs())),
     ...gateFindings(context),
-    ...migrationFindings(context),
   ];
 }
 
@@ -261,7 +254,7 @@ function findingsOf(context: MigrationContext): readonly Finding[] {
  * of a primary and of a clone stay visible, because others wait for them.
  */
 function failedDiskState(
-  context: MigrationContext,
+  context: SiteContext,
   member: Member,
 ): Partial<Pick<MemberReport, 'state' | 'why'>> {
   const fault = context.findings.get('DiskHealthy');

@@ -1,16 +1,14 @@
 /** What the agent reports about itself: the member report, the probes and the metrics. */
-import type { Finding, MemberReport } from '@radondb/api';
+import type { MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol';
 import type { RouteSource } from '@radondb/proxy';
 import type { TaskStatus } from '@radondb/runtime';
-import { createMigrationMetrics } from '../../../features/migration/metrics.ts';
-import type { MigrationContext } from '../../../features/migration/state.ts';
 import type { MetricsAppDeps } from '../../../http/metrics-app.ts';
 import type { AgentMetrics } from '../../../metrics/agent-metrics.ts';
 import { ServerMetrics } from '../../../metrics/server-metrics.ts';
-import type { TaskReport } from '../../../tasks/task.ts';
 import type { EventLoopMonitor } from '../../cluster/event-loop.ts';
 import { crashDelayMs } from '../../core/crash-delay.ts';
+import { mysqldLayout } from '../../mysqld/layout.ts';
 import type { RaftNode } from '../../ports.ts';
 import type { Proxies } from '../../proxy/proxies.ts';
 import type { Settings } from '../../settings/settings.ts';
@@ -20,20 +18,21 @@ import type { Member } from '../member.ts';
 import { excessLagOf, limitLag } from '../replica/lag.ts';
 import { writeServiceWait } from '../replica/read-access.ts';
 import { readStateOf } from '../replica/read-state.ts';
+import type { SiteContext } from '../site/state.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';
 
 export interface MonitorParts {
-  readonly context: MigrationContext;
+  readonly context: SiteContext;
   readonly member: Member;
   readonly raft: RaftNode;
   readonly routes: RouteSource;
   readonly loop: EventLoopMonitor;
   readonly metrics: AgentMetrics;
   readonly settings: Settings | undefined;
-  /** Findings from outside the member: the coordinator's and the background tasks'. */
-  findings(): readonly Finding[];
   tasks(): readonly TaskStatus[];
-  reported(): TaskReport & Pick<MemberReport, 'tls'>;
+  /** Fields from outside the member. Their findings are added to the other findings. */
+  reported(): Partial<MemberReport>;
+  updateMetrics(report: MemberReport): void;
   proxies(): Proxies | null;
   link?(): LinkReport | undefined;
 }
@@ -43,7 +42,6 @@ export class Monitor implements MetricsAppDeps {
   readonly #startedAtMs: number;
   readonly #serverMetrics: ServerMetrics;
   readonly #updateSiteMetrics: (report: MemberReport) => void;
-  readonly #updateMigrationMetrics: (report: MemberReport) => void;
   #leaderChanges = 0;
 
   constructor(parts: MonitorParts) {
@@ -51,9 +49,13 @@ export class Monitor implements MetricsAppDeps {
     this.#startedAtMs = parts.context.clock.unixMs();
     const { config, log, server } = parts.context;
     const sql = () => (canAnswer(parts.context) ? server.sql : null);
-    this.#serverMetrics = new ServerMetrics({ config, log, sql });
+    this.#serverMetrics = new ServerMetrics({
+      config,
+      log,
+      sql,
+      dataFolder: mysqldLayout(config.directory).data,
+    });
     this.#updateSiteMetrics = createSiteMetrics(parts.metrics.registry);
-    this.#updateMigrationMetrics = createMigrationMetrics(parts.metrics.registry);
     parts.raft.watch(({ type }) => {
       if (type === 'leadership') this.#leaderChanges += 1;
     });
@@ -76,14 +78,15 @@ export class Monitor implements MetricsAppDeps {
       eventLoopDelayP99Ms: this.#parts.loop.p99Ms(),
       rssBytes: process.memoryUsage.rss(),
     });
+    const reported = this.#parts.reported();
     const report = {
       ...own,
       crashDelayMs: crashDelayMs(config.failover, context.cluster),
-      ...this.#parts.reported(),
+      ...reported,
       ...(link && { link }),
       ...(own.draining && { proxyConnections: await this.#proxyConnections() }),
     };
-    const findings = [...report.findings, ...this.#parts.findings()];
+    const findings = [...own.findings, ...(reported.findings ?? [])];
     if (settings === undefined) return { ...report, findings };
     const { restartRevision, revision, online } = settings;
     findings.push(...settings.findings);
@@ -125,7 +128,7 @@ export class Monitor implements MetricsAppDeps {
     const { p50Ms, p99Ms } = raft.status().fsync;
     const report = await this.report();
     this.#updateSiteMetrics(report);
-    this.#updateMigrationMetrics(report);
+    this.#parts.updateMetrics(report);
     metrics.update(report, {
       leaderChanges: this.#leaderChanges,
       fsyncMs: { p50: p50Ms, p99: p99Ms },

@@ -1,5 +1,5 @@
 /** The read-only view of a member that background tasks get. */
-import type { MemberView } from '../../../tasks/task.ts';
+import type { MemberView } from '../../member-view.ts';
 import { liveEpoch } from '../epoch-mark.ts';
 import { readWatermark } from '../primary/watermark.ts';
 import { excessLagOf, lagOf } from '../replica/lag.ts';

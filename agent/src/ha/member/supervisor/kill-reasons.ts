@@ -1,7 +1,7 @@
 /**
  * Every reason for which the agent sends SIGKILL to the member's mysqld. It never uses SIGTERM on
  * a server with commits in doubt, because a clean shutdown reports them as successful (fact 1).
- * Not counted are temporary servers, and one that an earlier agent left (mysqld/data-folders.ts).
+ * Not counted are temporary servers, and one that an earlier agent left (mysqld/clone/data-folders.ts).
  */
 import type { DisconnectionReason } from '@radondb/api/agent-protocol';
 

@@ -4,8 +4,12 @@
  */
 import { type AccountName, GRANTOR, NO_LOGIN, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quoteAccount } from '@radondb/mysql/client';
+import type { AgentCredentials } from '../../../config/agent-config.ts';
 import { linkUser } from '../../site-ports.ts';
 import { replicaAccounts } from './replica-accounts.ts';
+
+/** The binlog endpoint reads a member's binlog as this user. */
+export const BINLOG_USER = 'radondb_binlog';
 
 const SERVICES: readonly AccountName[] = [
   ...['applier', 'backup', 'binlog', 'probe', 'restore', 'verify', 'verify_link'].map((name) =>
@@ -15,6 +19,11 @@ const SERVICES: readonly AccountName[] = [
   { user: 'radondb_exporter', host: '127.0.0.1' },
   GRANTOR,
 ];
+
+/** The users of the agent and of replication, whose sessions are not those of clients. */
+export function ownUsersOf({ agent, replication }: AgentCredentials): readonly string[] {
+  return [agent.user, replication.user, ...replicaAccounts(replication.user)];
+}
 
 /** All except the agent's, which have every privilege, and hosts that nothing matches before. */
 export function internalAccounts(replicationUser: string): readonly AccountName[] {

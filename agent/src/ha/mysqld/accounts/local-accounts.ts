@@ -6,14 +6,10 @@ import { join } from 'node:path';
 import { definerAccountStatements } from '@radondb/mysql/accounts';
 import type { AgentCredentials } from '../../../config/agent-config.ts';
 import { exporterAccountStatements } from '../../../config/exporter-account.ts';
-import { binlogAccountStatements } from '../../../features/change-data-capture/binlog-account.ts';
-import { applierAccountStatements } from '../../../features/undo/applier-account.ts';
-import { DROP_UNDO_TABLES } from '../../../features/undo/undo-tables.ts';
 import { withInitStatements } from './init-file.ts';
 import { protectionStatements } from './internal-accounts.ts';
 import { passwordResetStatements } from './password-reset.ts';
 import { probeAccountStatements } from './probe-account.ts';
-import { verifyAccountStatements } from './verify-account.ts';
 
 /**
  * Adds the creation of the accounts to a start of mysqld, which reads only one init file.
@@ -24,18 +20,16 @@ export async function withLocalAccounts(
   args: readonly string[],
   credentials: AgentCredentials,
   folder: string,
+  featureStatements: readonly string[],
 ): Promise<readonly string[]> {
   const { agent, exporter, replication } = credentials;
   const statements = [
     ...passwordResetStatements(credentials),
     ...(exporter === undefined ? [] : exporterAccountStatements(exporter)),
     ...definerAccountStatements(agent.password),
-    ...verifyAccountStatements(agent.password),
     ...probeAccountStatements(agent.password),
-    ...binlogAccountStatements(agent.password),
-    ...applierAccountStatements(agent.password),
+    ...featureStatements,
     ...protectionStatements(replication.user),
-    ...DROP_UNDO_TABLES,
   ];
   return await withInitStatements(args, statements, join(folder, 'accounts.sql'));
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { pacer } from '../../../src/features/verify/primary-keys.ts';
+import { pacer } from '../src/tasks/pacer.ts';
 
 const pauses = (...seconds: number[]): number[] =>
   seconds

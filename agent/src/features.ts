@@ -1,0 +1,19 @@
+/** The optional features of the agent. Each one is a folder, and one line here. */
+export { accounts } from './features/accounts/index.ts';
+export { autoscaling } from './features/autoscaling/index.ts';
+export { backup } from './features/backup/index.ts';
+export { changeDataCapture } from './features/change-data-capture/index.ts';
+export { diskSpace } from './features/disk-space/index.ts';
+export { drill } from './features/drill/index.ts';
+export { events } from './features/events/index.ts';
+export { history } from './features/history/index.ts';
+export { initSql } from './features/init-sql/index.ts';
+export { logs } from './features/logs/index.ts';
+export { memory } from './features/memory/index.ts';
+export { migration } from './features/migration/index.ts';
+export { sessions } from './features/sessions/index.ts';
+export { tableChecks } from './features/table-checks/index.ts';
+export { undo } from './features/undo/index.ts';
+export { upgradeCheck } from './features/upgrade-check/index.ts';
+export { verify } from './features/verify/index.ts';
+export { warming } from './features/warming/index.ts';

@@ -1,0 +1,19 @@
+/** Reverts transactions by applying their row events in reverse. */
+import type { Feature } from '../../feature.ts';
+import { requireOpenPrimary, staysReadOnly } from '../../ha/member/roles.ts';
+import { SupersededError } from '../../ha/member/superseded-error.ts';
+import { applierAccountStatements } from './applier-account.ts';
+import { UndoKeeper } from './keeper.ts';
+import { DROP_UNDO_TABLES } from './undo-tables.ts';
+
+export const undo: Feature = {
+  initStatements: ({ agent }) => [...applierAccountStatements(agent.password), ...DROP_UNDO_TABLES],
+  create({ context }) {
+    const runner = new UndoKeeper(context, () => {
+      requireOpenPrimary(context);
+      if (staysReadOnly(context))
+        throw new SupersededError('An undo needs a writable primary, and spec.readOnly is set');
+    });
+    return { handlers: { undo: (request, { signal }) => runner.ask(request, signal) } };
+  },
+};
