@@ -26,6 +26,7 @@ import { openSettings } from './ha/settings/open-settings.ts';
 import { withSettings } from './ha/settings/settings.ts';
 import { START_HOOKS } from './running-features.ts';
 import { standardOutput } from './standard-output.ts';
+
 /** The agent's entry point: wiring, signals and exit codes. In a pod, it is PID 1. */
 
 /** From sysexits.h: the configuration is invalid, and a restart does not help. */

@@ -13,8 +13,8 @@ import {
   type ClosedBinlog,
   isDiskAtRisk,
   isSpaceShort,
-  planPurge,
   type PurgePlan,
+  planPurge,
   replicatingMembers,
 } from '../../ha/core/binlog-purge.ts';
 import { retainedAfter } from '../../ha/core/clone.ts';

@@ -10,8 +10,8 @@ import { ignoreServerDown } from '../../tasks/server-down.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
 import {
   type AccountAudit,
-  accountAuditOf,
   type AuditedAccount,
+  accountAuditOf,
   LINGER_MS,
 } from './account-audit.ts';
 import { Batcher } from './batch.ts';

@@ -1,6 +1,5 @@
 /** Creates the owner of each piece of a member's state. */
 
-import { type MigrationContext, MigrationState } from '../../features/migration/state.ts';
 import type { ControlledMysqld } from '../ports.ts';
 import type { MemberContext } from './context.ts';
 import { Findings } from './findings.ts';

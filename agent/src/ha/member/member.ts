@@ -14,8 +14,6 @@ import {
 } from '@radondb/api';
 import type { RebuildRequest, SilenceRequest } from '@radondb/api/agent-protocol';
 import { aborted, assertNever, Bell, backoffMs, codeOf, messageOf, Turn } from '@radondb/runtime';
-import { copyFromSource } from '../../features/migration/copy.ts';
-import type { MigrationContext } from '../../features/migration/state.ts';
 import { stepDuringCopy } from '../core/clone.ts';
 import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';

@@ -7,7 +7,6 @@ import { type Logger, Turn, timeoutSignal } from '@radondb/runtime';
 import { exists, removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
-import { accountAuditOf } from '../../features/logs/account-audit.ts';
 import type {
   AdapterKillReason,
   ControlledMysqld,

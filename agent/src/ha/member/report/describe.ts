@@ -9,9 +9,6 @@ import {
 } from '@radondb/api';
 import { CAPABILITIES, type RebuildReport } from '@radondb/api/agent-protocol';
 import { withWholeOutages } from '@radondb/api/status';
-import { accountAuditOf } from '../../../features/logs/account-audit.ts';
-import { migrationField, migrationFindings } from '../../../features/migration/report.ts';
-import type { MigrationContext } from '../../../features/migration/state.ts';
 import {
   type ClusterState,
   currentPrimaryship,
