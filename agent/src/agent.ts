@@ -31,7 +31,7 @@ import { Lease } from './ha/cluster/lease.ts';
 import { PeerGuard } from './ha/cluster/peer-guard.ts';
 import { PeerWatch } from './ha/cluster/peer-watch.ts';
 import { peerNamed, peersOf } from './ha/cluster/peers-of.ts';
-import type { RaftCaller, RaftGate } from './ha/cluster/raft-gate.ts';
+import type { RaftCaller, RaftGate } from './ha/cluster/raft-admission.ts';
 import { FallbackRouter } from './ha/cluster/read-fallback.ts';
 import { Absence, routeOf } from './ha/cluster/routing.ts';
 import { currentPrimaryship, type RecoveredHistory } from './ha/core/cluster-log.ts';

@@ -12,7 +12,7 @@ import { openAddressBook } from './ha/cluster/address-file.ts';
 import { Cluster } from './ha/cluster/cluster.ts';
 import { foundingAlone, withDirectory } from './ha/cluster/directory.ts';
 import { EventLoopMonitor } from './ha/cluster/event-loop.ts';
-import { RaftGate } from './ha/cluster/raft-gate.ts';
+import { RaftGate } from './ha/cluster/raft-admission.ts';
 import { openRaft } from './ha/cluster/raft-node.ts';
 import { hold } from './ha/copy/hold.ts';
 import { openMemberFile, untilAtHome } from './ha/copy/start.ts';

@@ -9,7 +9,7 @@ import {
   readLocalState,
 } from '@radondb/local-runtime';
 import { LOOPBACK, NotFoundError } from '@radondb/runtime/command';
-import { upCommandFor } from './running-box.ts';
+import { upCommandFor } from './require-runtime.ts';
 
 /** How the application account of a cluster logs in. @throws NotFoundError when there is no such cluster. */
 export async function readLogin(

@@ -1,4 +1,4 @@
-export type { Box } from './box.ts';
+export type { Box } from './runtime.ts';
 export { clusterNames, readAppliedSpec } from './cluster/applied.ts';
 export { readLastStatus } from './cluster/cluster-files.ts';
 export {
@@ -24,5 +24,5 @@ export { lastLines } from './kubelet/agent-log.ts';
 export { type LogLine, parseLogLine } from './kubelet/plain-log-line.ts';
 export { endAll, waitForEnd } from './processes/end-processes.ts';
 export { endOrphans, findOrphans } from './processes/orphans.ts';
-export { startBox } from './start-box.ts';
+export { startBox } from './start-runtime.ts';
 export { findTools, type ToolProgress } from './tools.ts';

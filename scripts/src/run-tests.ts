@@ -8,7 +8,7 @@ import {
   USAGE,
 } from './testing/arguments.ts';
 import { formatSlowest, readTimes, saveTimes, slowestFirst } from './testing/file-times.ts';
-import { type Gate, openGate } from './testing/gate.ts';
+import { type Gate, openGate } from './testing/test-run.ts';
 import { endLeftovers, markDescendants } from './testing/leftovers.ts';
 import { runTier, type TierResult } from './testing/run-tier.ts';
 import { shardOfFiles } from './testing/shards.ts';

@@ -1,8 +1,8 @@
 /** `npm run test:e2e`: real kubelets, real pods, clients through the Services. */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type Gate, openGate } from '../../scripts/src/testing/gate.ts';
-import { GATE_OPTIONS, GATE_USAGE, gateOptions } from '../../scripts/src/testing/gate-options.ts';
+import { type Gate, openGate } from '../../scripts/src/testing/test-run.ts';
+import { GATE_OPTIONS, GATE_USAGE, gateOptions } from '../../scripts/src/testing/test-run-options.ts';
 import { shardOf } from '../../scripts/src/testing/shards.ts';
 import { ROOT } from '../../scripts/src/testing/tiers.ts';
 import { exitCodeOf } from '../../scripts/src/testing/verdict.ts';

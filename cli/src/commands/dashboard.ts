@@ -4,7 +4,7 @@ import { EXIT, NotDoneError, UsageError } from '../exit-codes.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { requireCluster } from '../login.ts';
-import { requireBox } from '../running-box.ts';
+import { requireBox } from '../require-runtime.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 
 interface Options extends KubeOptions {

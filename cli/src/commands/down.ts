@@ -14,7 +14,7 @@ import { BoxFailedError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
-import { upCommandFor } from '../running-box.ts';
+import { upCommandFor } from '../require-runtime.ts';
 import { archiveWarnings } from '../up/archive-warnings.ts';
 
 /** For a runtime that does not answer. One that answers ends its members when they make no progress. */

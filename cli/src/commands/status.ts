@@ -20,7 +20,7 @@ import { requireCluster } from '../login.ts';
 import { clusterLines } from '../output/cluster-table.ts';
 import { createScreen } from '../output/screen.ts';
 import { objectOf, parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
-import { upCommandFor } from '../running-box.ts';
+import { upCommandFor } from '../require-runtime.ts';
 import { toYaml } from '../yaml-documents.ts';
 import { type KubeStatusOptions, kubeStatus } from './kube-status.ts';
 

@@ -9,7 +9,7 @@ import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.
 import { newRequestId, operate } from '../kube/operation.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { requireCluster } from '../login.ts';
-import { requireBox } from '../running-box.ts';
+import { requireBox } from '../require-runtime.ts';
 
 interface Options extends KubeOptions {
   readonly to?: string;

@@ -20,7 +20,7 @@ import { messageOf } from '@radondb/runtime';
 import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument, layoutOf, quote } from '../context.ts';
 import { ConnectionError } from '../exit-codes.ts';
-import { requireBox } from '../running-box.ts';
+import { requireBox } from '../require-runtime.ts';
 import { isKube, type KubeOptions } from './kube-options.ts';
 
 export interface KubeAccess {

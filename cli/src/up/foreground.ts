@@ -9,7 +9,7 @@ import {
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
 import { withLocalAdvice } from '../local-commands.ts';
-import { upCommandFor } from '../running-box.ts';
+import { upCommandFor } from '../require-runtime.ts';
 import { archiveWarnings } from './archive-warnings.ts';
 import { createFailureMemory } from './failure-memory.ts';
 import { mysqldErrors } from './mysqld-errors.ts';

@@ -1,5 +1,5 @@
 export * from './backend.ts';
-export * from './dial-gate.ts';
+export * from './dial-limiter.ts';
 export * from './disconnections.ts';
 export * from './host-restrictions.ts';
 export * from './known-accounts.ts';

@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import { type Backend, isStandbyWrite, type ProxyKind, whyNoServer } from './backend.ts';
 import { ClientLogin } from './client-login.ts';
-import { DialGate } from './dial-gate.ts';
+import { DialGate } from './dial-limiter.ts';
 import { HeldCommand } from './held-command.ts';
 import type { LoginPrimer } from './known-accounts.ts';
 import { Move } from './move.ts';

@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import { RELAY_PORT } from '@radondb/api/proxy';
 import { type Backend, backendKey } from './backend.ts';
-import type { DialGate } from './dial-gate.ts';
+import type { DialGate } from './dial-limiter.ts';
 import { ignoreErrors } from './protocol/wire.ts';
 
 /** Milliseconds before a server that refused is asked again. */

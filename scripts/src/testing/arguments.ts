@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { GATE_OPTIONS, GATE_USAGE, type GateOptions, gateOptions } from './gate-options.ts';
+import { GATE_OPTIONS, GATE_USAGE, type GateOptions, gateOptions } from './test-run-options.ts';
 import { TIER_NAMES, type TierName, USUAL_TIERS } from './tiers.ts';
 
 export type RunTestsArguments = {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Gate } from './gate.ts';
+import type { Gate } from './test-run.ts';
 import { type FileResult, runProgram, runTestFile, SharedProcess } from './test-process.ts';
 import type { SkippedTest } from './test-record.ts';
 import { CHAOS_MAIN, runsAlone, TIER_SETTINGS, type TierName } from './tiers.ts';

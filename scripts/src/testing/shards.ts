@@ -1,4 +1,4 @@
-import type { Shard } from './gate-options.ts';
+import type { Shard } from './test-run-options.ts';
 import { runsAlone } from './tiers.ts';
 
 /** An estimate: a file with a cluster takes longer than another, and nothing runs beside it. */

@@ -8,7 +8,7 @@ import type { Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
 import { moveRaftToEvidence } from '../mysqld/files/pre-recovery-disk.ts';
-import type { RaftGate } from './raft-gate.ts';
+import type { RaftGate } from './raft-admission.ts';
 
 /**
  * @param config its `peers` follow the cluster log, which identifies members that join

@@ -36,7 +36,7 @@ import { ArchiveFallback } from './archive-fallback.ts';
 import { ArchiveKey } from './archive-key.ts';
 import { LinkClient } from './client.ts';
 import { compressing } from './compression.ts';
-import { runGate } from './gate.ts';
+import { runGate } from './hold-back.ts';
 import { Interruptions } from './interruptions.ts';
 import { KeyRing } from './key-ring.ts';
 import type { LinkKeys } from './keys.ts';

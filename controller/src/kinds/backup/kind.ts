@@ -23,7 +23,7 @@ import { fetchProgress } from './job-run.ts';
 import { PROVEN_BACKUPS } from './proof.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { createBackupReconcile } from './reconcile.ts';
-import { keeperOfObject } from './upkeep.ts';
+import { keeperOfObject } from './housekeeping.ts';
 
 /** A Backup that waits for its cluster or for another Backup is reconciled every second. */
 export const backupKind: Kind = {

@@ -26,7 +26,7 @@ import {
 } from '../stored-backups.ts';
 import { CLAIM_REFUSED, usesVolume } from './claim.ts';
 import { withConditions } from './conditions.ts';
-import { whyHistoryUnknown } from './history-gate.ts';
+import { whyHistoryUnknown } from './history-check.ts';
 import { describeResources, type JobInput, jobNameOf } from './job.ts';
 import type { JobRun } from './job-run.ts';
 import { afterSearch, isSearchDue, isSearching, searchOf } from './moved.ts';
@@ -37,7 +37,7 @@ import { inCurrentTimeline } from './protection.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 import { snapshotTask } from './snapshot-plan.ts';
 import { type SourceCluster, whyNoStore, whyNotAvailable } from './source-cluster.ts';
-import { keeperOfObject, upkeepDigest, upkeepDueMs, upkeepOf } from './upkeep.ts';
+import { keeperOfObject, upkeepDigest, upkeepDueMs, upkeepOf } from './housekeeping.ts';
 
 export interface BackupObservation {
   readonly nowMs: number;

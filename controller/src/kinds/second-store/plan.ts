@@ -13,7 +13,7 @@ import { contentDigest } from '../../content-digest.ts';
 import type { JobRun } from '../backup/job-run.ts';
 import { currentBackups } from '../backup/protection.ts';
 import type { SourceCluster } from '../backup/source-cluster.ts';
-import { upkeepOf } from '../backup/upkeep.ts';
+import { upkeepOf } from '../backup/housekeeping.ts';
 import {
   awaitsSecondStore,
   inspectionId,

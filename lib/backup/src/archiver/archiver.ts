@@ -21,7 +21,7 @@ import { Merger } from './merger.ts';
 import type { ArchiverState } from './messages.ts';
 import { Progress } from './progress.ts';
 import { Tail, type Watermark } from './tail.ts';
-import { Upkeep } from './upkeep.ts';
+import { Upkeep } from './housekeeping.ts';
 import type { ArchiveTarget } from './upload.ts';
 
 const TIMES = Object.freeze({

@@ -7,7 +7,7 @@ import { type ArchiveWriter, encodeSegmentHeader } from '../../src/archiver/form
 import { historyReader } from '../../src/archiver/history.ts';
 import { Progress } from '../../src/archiver/progress.ts';
 import { recordReplacement } from '../../src/archiver/replacement.ts';
-import { Upkeep } from '../../src/archiver/upkeep.ts';
+import { Upkeep } from '../../src/archiver/housekeeping.ts';
 import type { Window, World } from './world.ts';
 
 /** Positions in the history. */

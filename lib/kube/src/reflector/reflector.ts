@@ -8,7 +8,7 @@ import type { Backoff } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { ApiError, isForbidden, isGone, WatchSilentError } from '../client/api-error.ts';
 import { type Clock, sleep, systemClock } from '../clock.ts';
-import type { Gate } from '../gate.ts';
+import type { Gate } from '../semaphore.ts';
 import { type KubeObject, keyOf, type Resource } from '../kube-object.ts';
 import type { KubeReader, Selection, Source, Store, StoreEvent } from '../ports.ts';
 import { type Entry, type IndexFunctions, ObjectStore } from './object-store.ts';

@@ -7,7 +7,7 @@ import { MYSQL_8, openReader, seriesOf } from '@radondb/mysql/rows';
 import { isSystemSchema } from '@radondb/mysql/sql';
 import { timeoutSignal } from '@radondb/runtime';
 import type { SourceFacts } from '../../../ha/core/migration.ts';
-import { parseOwned } from '../../../ha/sites/gate.ts';
+import { parseOwned } from '../../../ha/sites/hold-back.ts';
 
 const FACTS_MS = 10_000;
 const ACCOUNTS_MS = 120_000;

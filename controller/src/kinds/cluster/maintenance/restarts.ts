@@ -9,7 +9,7 @@ import type { Observation } from '../observation.ts';
 import type { PersistedState } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { tlsStateOf } from '../tls/state.ts';
-import type { MaintenanceGate } from './gate.ts';
+import type { MaintenanceGate } from './window-state.ts';
 
 /** Certificates are renewed four months early. Only an old agent needs a restart for them. */
 const CERTIFICATES_WAIT_MS = 30 * 24 * 3_600_000;

@@ -6,7 +6,7 @@ import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import type { MaintenanceGate } from './gate.ts';
+import type { MaintenanceGate } from './window-state.ts';
 import type { GatedRestarts } from './restarts.ts';
 
 export interface MaintenanceWork {

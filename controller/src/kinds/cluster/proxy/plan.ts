@@ -12,7 +12,7 @@ import { objectKey } from '@radondb/kube/clusters';
 import { PODS } from '@radondb/kube/resources';
 import type { Action } from '../actions.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { maintenanceGate } from '../maintenance/gate.ts';
+import { maintenanceGate } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
 import type { DesiredObject } from '../resources/model.ts';

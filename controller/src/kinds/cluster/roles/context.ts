@@ -1,6 +1,6 @@
 import type { CompleteMysqlCluster } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status';
-import type { MaintenanceGate } from '../maintenance/gate.ts';
+import type { MaintenanceGate } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import type { RolloutStep } from '../rollout/next-step.ts';
 import type { Roles } from './select.ts';

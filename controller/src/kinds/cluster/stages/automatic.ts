@@ -4,7 +4,7 @@ import type { ClusterView } from '@radondb/api/status';
 import { planAutoscale } from '../autoscale/plan.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import { combine, type FeaturePlan } from '../feature.ts';
-import type { MaintenanceGate } from '../maintenance/gate.ts';
+import type { MaintenanceGate } from '../maintenance/window-state.ts';
 import type { GatedRestarts } from '../maintenance/restarts.ts';
 import { maintenanceStatus, pendingOf } from '../maintenance/status.ts';
 import type { Observation } from '../observation.ts';

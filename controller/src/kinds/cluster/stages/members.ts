@@ -5,7 +5,7 @@ import { planHeld } from '../copy/held.ts';
 import { type PodFacts, podFacts } from '../facts/pods.ts';
 import { lacksSettings, type Revisions } from '../facts/revisions.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { maintenanceGate } from '../maintenance/gate.ts';
+import { maintenanceGate } from '../maintenance/window-state.ts';
 import { planFences } from '../membership/fences.ts';
 import { planVoters } from '../membership/voters.ts';
 import { planObjects } from '../objects/plan.ts';

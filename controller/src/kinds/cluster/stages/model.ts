@@ -4,7 +4,7 @@ import { haSettingsIn } from '@radondb/api/agent-protocol';
 import type { ClusterView } from '@radondb/api/status';
 import { autoscaleSettings } from '../autoscale/plan.ts';
 import type { PodFacts } from '../facts/pods.ts';
-import type { MaintenanceGate } from '../maintenance/gate.ts';
+import type { MaintenanceGate } from '../maintenance/window-state.ts';
 import { lacksReadsLabel } from '../objects/read-fallback.ts';
 import type { Observation } from '../observation.ts';
 import { mayLoadHashing, namesOf, type PersistedState } from '../persisted-state.ts';

@@ -5,7 +5,7 @@ import { EVENT_REASONS } from '../actions.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { maintenanceGate } from '../maintenance/gate.ts';
+import { maintenanceGate } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import { isMadeWith, podImage, templateImage, whyNoContainer } from './facts.ts';
 

@@ -8,7 +8,7 @@ import { GONE_IN_9, NEW_IN_9, readVariableName } from '@radondb/api/my-cnf';
 import { MYSQL_VERSIONS, type UpgradeStatus } from '@radondb/api/v1';
 import { openPrimary } from '../facts/open-primary.ts';
 import { storedStatus } from '../facts/stored-status.ts';
-import { maintenanceGate } from '../maintenance/gate.ts';
+import { maintenanceGate } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import { namesOf, type PersistedState, settingsInUse } from '../persisted-state.ts';
 import { viewOf } from '../rollout/plan.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { DialGate } from '../src/dial-gate.ts';
+import { DialGate } from '../src/dial-limiter.ts';
 import { aDeadTarget, aServer, until } from './fakes.ts';
 
 /** A server that greets when it is told to. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { whyHistoryUnknown } from '../../../src/kinds/backup/history-gate.ts';
+import { whyHistoryUnknown } from '../../../src/kinds/backup/history-check.ts';
 
 const store = { s3: { bucket: 'backups' } };
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { commitsSince, currentCommit } from './commits.ts';
-import type { GateOptions } from './gate-options.ts';
+import type { GateOptions } from './test-run-options.ts';
 import { readAttempts, saveAttempt } from './result-files.ts';
 import {
   type Attempt,

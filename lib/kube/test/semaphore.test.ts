@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Gate } from '../src/gate.ts';
+import { Gate } from '../src/semaphore.ts';
 
 const signal = new AbortController().signal;
 

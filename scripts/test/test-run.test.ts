@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseArguments } from '../src/testing/arguments.ts';
-import { gateOptions } from '../src/testing/gate-options.ts';
+import { gateOptions } from '../src/testing/test-run-options.ts';
 import { shardOfFiles } from '../src/testing/shards.ts';
 import { listTestFiles, ROOT, runsAlone } from '../src/testing/tiers.ts';
 import {

@@ -17,7 +17,7 @@ import {
   SpecRefusedError,
 } from '../../../lib/runtime/src/command/errors.ts';
 import { eventually } from '../../../test/support/wait.ts';
-import { type Box, startBox } from '../../src/box.ts';
+import { type Box, startBox } from '../../src/runtime.ts';
 import { saveAppliedSpec } from '../../src/cluster/applied.ts';
 import { applyToRunning } from '../../src/cluster/apply-file.ts';
 import { checkApplied } from '../../src/cluster/check-applied.ts';

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runGate } from '../../src/ha/sites/gate.ts';
+import { runGate } from '../../src/ha/sites/hold-back.ts';
 
 test('what arrives during one check for commits passes together after the next', async (t) => {
   const server = createServer({ noDelay: true }).listen(0, '127.0.0.1');
