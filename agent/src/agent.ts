@@ -31,10 +31,10 @@ import { Lease } from './ha/cluster/lease.ts';
 import { PeerGuard } from './ha/cluster/peer-guard.ts';
 import { PeerWatch } from './ha/cluster/peer-watch.ts';
 import { peerNamed, peersOf } from './ha/cluster/peers-of.ts';
-import type { RaftCaller, RaftGate } from './ha/cluster/raft-admission.ts';
+import type { RaftAdmission, RaftCaller } from './ha/cluster/raft-admission.ts';
 import { FallbackRouter } from './ha/cluster/read-fallback.ts';
 import { Absence, routeOf } from './ha/cluster/routing.ts';
-import { currentPrimaryship, type RecoveredHistory } from './ha/core/cluster-log.ts';
+import { currentPrimaryTerm, type RecoveredHistory } from './ha/core/cluster-log.ts';
 import { shutdownBudget } from './ha/core/shutdown-budget.ts';
 import { isStandby } from './ha/core/site.ts';
 import type { MemberFile } from './ha/disk/member-file.ts';
@@ -90,7 +90,7 @@ export interface AgentParts {
   readonly file: MemberFile;
   readonly cluster: Cluster;
   readonly raft: Raft;
-  readonly gate: RaftGate;
+  readonly admission: RaftAdmission;
   readonly stamps: VolumeStamps;
   readonly loop: EventLoopMonitor;
   readonly server: ControlledMysqld;
@@ -146,7 +146,7 @@ export class Agent {
       log,
       ...outgoingAddress(config.listen.api),
       lookup: book.lookup,
-      instance: parts.gate.instance,
+      instance: parts.admission.instance,
     });
     const peers = peersOf(config, this.#client);
     const lease = new Lease({ clock, leaseMs: config.times.leaseMs });
@@ -173,7 +173,7 @@ export class Agent {
     this.#site = new SiteKeeper(context, member);
     this.#peerWatch = new PeerWatch(ports);
     this.#guard = this.#createGuard();
-    this.#volume = new VolumeCheck(context, { ...parts, disconnect: parts.gate.disconnect });
+    this.#volume = new VolumeCheck(context, { ...parts, disconnect: parts.admission.disconnect });
     this.#hosts = this.#createHosts();
     this.#streams = this.#createStreams();
     this.#sender = this.#createSender();
@@ -249,7 +249,7 @@ export class Agent {
       peerWatch: this.#peerWatch,
       streams: this.#streams,
       volume: this.#volume,
-      instance: this.#parts.gate.instance,
+      instance: this.#parts.admission.instance,
     });
     const status = async (): Promise<MemberReport> =>
       await this.#features.amendStatus(await this.#monitor.report());
@@ -268,7 +268,7 @@ export class Agent {
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
     await rm(join(config.directory, ARCHIVE_INCOMPLETE_FILE), { force: true });
     log.info({ pid: process.pid, raftId: config.raftId }, 'agent started');
-    this.#parts.gate.open((caller) => this.#admitsToRaft(caller));
+    this.#parts.admission.open((caller) => this.#admitsToRaft(caller));
     await this.#volume.begin();
     const background = [
       // These exchange state with the health report and with the member's own steps.
@@ -371,14 +371,14 @@ export class Agent {
   }
 
   #createGuard(): PeerGuard {
-    const { gate } = this.#parts;
+    const { admission } = this.#parts;
     return new PeerGuard({
       ...this.#parts,
-      instance: gate.instance,
+      instance: admission.instance,
       health: this.#health,
       identify: (peer) => this.#client.instance(peer),
       onReplaced: (peer) => {
-        gate.disconnect(peer.raftId);
+        admission.disconnect(peer.raftId);
         this.#streams.of(peer.name)?.socket.destroy();
         this.#client.disconnect(peer);
       },
@@ -434,7 +434,7 @@ export class Agent {
     const { config, cluster, raft } = this.#parts;
     const context = this.#context;
     const changed = (): void => this.#changed();
-    const isPrimary = (): boolean => currentPrimaryship(cluster.state)?.primary === config.member;
+    const isPrimary = (): boolean => currentPrimaryTerm(cluster.state)?.primary === config.member;
     const space = new SpaceGuard(context, () => spaceOf(config.directory, config.reservedPercent));
     const guardWrites = async (): Promise<void> => {
       try {

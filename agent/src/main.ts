@@ -12,7 +12,7 @@ import { openAddressBook } from './ha/cluster/address-file.ts';
 import { Cluster } from './ha/cluster/cluster.ts';
 import { foundingAlone, withDirectory } from './ha/cluster/directory.ts';
 import { EventLoopMonitor } from './ha/cluster/event-loop.ts';
-import { RaftGate } from './ha/cluster/raft-admission.ts';
+import { RaftAdmission } from './ha/cluster/raft-admission.ts';
 import { openRaft } from './ha/cluster/raft-node.ts';
 import { hold } from './ha/copy/hold.ts';
 import { openMemberFile, untilAtHome } from './ha/copy/start.ts';
@@ -92,9 +92,9 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const loop = new EventLoopMonitor(clock, log);
   await dropOutdatedRaftLog(file, directory);
   const stamps = await VolumeStamps.open(config);
-  const gate = new RaftGate(config.clusterId);
+  const admission = new RaftAdmission(config.clusterId);
   const raft = await openRaft(config, cluster.stateMachine, {
-    gate,
+    admission,
     mayBegin: !file.record.hadData || founds !== null,
     tls,
     logger: log,
@@ -110,7 +110,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
     ...{ config, credentials, clock, log, file, cluster, raft, server, book, recovered },
     tls,
     series,
-    gate,
+    admission,
     stamps,
     loop,
     identity: pod?.identity ?? null,
@@ -165,8 +165,9 @@ function endEarly(): void {
   process.exit(143);
 }
 
-// The gate, its checkpoint, the writeback and the disk probe can each hold a thread for a slow sync.
-// Raft and DNS must not wait behind them. libuv reads this at the first asynchronous file call.
+// The relay gate, its checkpoint, the writeback and the disk probe can each hold a thread for a
+// slow sync. Raft and DNS must not wait behind them. libuv reads this at the first asynchronous
+// file call.
 process.env['UV_THREADPOOL_SIZE'] ??= '8';
 process.on('SIGTERM', endEarly);
 process.on('unhandledRejection', (error) => {

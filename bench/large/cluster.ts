@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { ADMIN_PORT } from '@radondb/api';
-import { type BoxClient, boxLayout, connectBox } from '@radondb/local-runtime';
+import { connectRuntime, dataFolderLayout, type RuntimeClient } from '@radondb/local-runtime';
 import { MysqlConnection } from '@radondb/mysql/checker';
 import { type LogRecord, parseAgentLog } from '../../test/chaos/agent-log.ts';
 import { processesOf } from '../../test/chaos/process-check.ts';
@@ -41,7 +41,7 @@ export class Cluster {
   readonly disks: Readonly<Record<string, Disk>>;
   readonly hosts: Record<string, string> = {};
   login: Login;
-  box: BoxClient;
+  runtime: RuntimeClient;
   readonly #options: ClusterOptions;
   #password = '';
 
@@ -88,7 +88,7 @@ export class Cluster {
       JSON.stringify({ apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata, spec }),
     );
     await this.operate('up', '--detach', '--file', file);
-    this.box = await connectBox(boxLayout(this.data));
+    this.runtime = await connectRuntime(dataFolderLayout(this.data));
     const { host, port, user, password, database } = JSON.parse(
       await this.radondb('credentials', 'demo', '--format', 'json'),
     );
@@ -129,7 +129,7 @@ export class Cluster {
   }
 
   async status(): Promise<Status> {
-    return (await this.box.clusters())[0].status;
+    return (await this.runtime.clusters())[0].status;
   }
 
   async until(what: string, look: () => unknown): Promise<void> {

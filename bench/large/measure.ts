@@ -56,7 +56,7 @@ function checkPools({ observer }: Scene, poolMiB: number, result: Result): void 
 
 async function checkEvents(scene: Scene, sinceMs: number, result: Result): Promise<void> {
   const { cluster, observer, expected, primary } = scene;
-  const [{ failovers }] = await cluster.box.views();
+  const [{ failovers }] = await cluster.runtime.views();
   const epochs = failovers.filter(({ noticedAtMs }) => noticedAtMs >= sinceMs);
   result.figures.epochs = epochs.map(({ kind, cause, to }) => `${kind} to ${to}: ${cause}`);
   const planned = expected[primary]?.event === 'crashed' ? 1 : 0;

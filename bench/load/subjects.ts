@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlClusterStatus } from '@radondb/api';
-import { boxLayout, connectBox } from '@radondb/local-runtime';
+import { connectRuntime, dataFolderLayout } from '@radondb/local-runtime';
 import { Document, parse } from 'yaml';
 import { runCli } from '../../cli/test/run-cli.ts';
 import { LocalCluster, radondbProgram } from '../../test/chaos/local-cluster.ts';
@@ -100,8 +100,8 @@ export async function startProduct(
   await cluster.start(AbortSignal.timeout(READY_MS));
   const endpoint = { ...(await cluster.credentials()), database: DATABASE };
   await query({ ...endpoint, database: '' }, `CREATE DATABASE ${DATABASE}`);
-  const box = await connectBox(boxLayout(dataFolder));
-  const status = async () => (await box.clusters())[0].status;
+  const runtime = await connectRuntime(dataFolderLayout(dataFolder));
+  const status = async () => (await runtime.clusters())[0].status;
   const readyMembers = async () => {
     for (const endsAt = Date.now() + READY_MS; Date.now() < endsAt; await sleep(250)) {
       const { members = [], primary, readyMembers } = await status();

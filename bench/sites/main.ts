@@ -97,18 +97,18 @@ class Bench {
     };
   }
 
-  async throughputRatios(gate: ReplicationSource): Promise<number[]> {
+  async throughputRatios(tunnel: ReplicationSource): Promise<number[]> {
     const ratios: number[] = [];
     for (let pair = 0; pair < Number(values.pairs); pair += 1) {
       const timesMs = new Map<ReplicationSource, number>();
-      const order = [gate, this.#primary.source];
+      const order = [tunnel, this.#primary.source];
       for (const source of pair % 2 === 0 ? order : order.toReversed()) {
         await this.stop();
         await this.#primary.server.sql.rotateBinlog();
         await this.write(1_000, (count) => count < BACKLOG);
         timesMs.set(source, await this.catchUp(source));
       }
-      ratios.push((timesMs.get(this.#primary.source) ?? 0) / (timesMs.get(gate) ?? 1));
+      ratios.push((timesMs.get(this.#primary.source) ?? 0) / (timesMs.get(tunnel) ?? 1));
     }
     return ratios;
   }
@@ -137,19 +137,19 @@ try {
     west: { config: standby.config, credentials },
   });
   closeLinks = close;
-  const { source: gate } = await serveTunnels(east, west, primary, credentials);
+  const { source: tunnel } = await serveTunnels(east, west, primary, credentials);
   const { application: app, agent } = credentials;
   const clients = await Promise.all(
     Array.from({ length: CLIENTS }, () => primary.client(app.user, app.password)),
   );
   await clients[0]?.query('CREATE TABLE shop.t (id INT PRIMARY KEY, pad LONGBLOB)');
   const bench = new Bench(primary, standby, clients);
-  await bench.catchUp(gate);
+  await bench.catchUp(tunnel);
 
   let isMet = true;
   if (isChosen('throughput')) {
-    const ratios = await bench.throughputRatios(gate);
-    print(`gate / direct: ${summary(ratios)}`);
+    const ratios = await bench.throughputRatios(tunnel);
+    print(`link / direct: ${summary(ratios)}`);
     isMet &&= percentile(ratios, 0.5) >= 0.8;
   }
 
@@ -158,7 +158,7 @@ try {
   network.delayMs = 25;
   const isStreaming = async (): Promise<boolean> => {
     await bench.write(1, (count) => count < 1);
-    return (await bench.catchUp(gate)) < 500;
+    return (await bench.catchUp(tunnel)) < 500;
   };
   await eventually('the standby streams', isStreaming);
   if (isChosen('lag')) {

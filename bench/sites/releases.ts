@@ -50,14 +50,14 @@ class Pair {
 
   async start(root?: string): Promise<void> {
     const { active: east, standby: west } = this.sites;
-    if (root !== undefined) east.box.main = join(root, 'cli/src/main.ts');
+    if (root !== undefined) east.runtime.main = join(root, 'cli/src/main.ts');
     for (const { relay } of [east, west])
       Object.assign(relay, { roundTripMs: 80, bytesPerSecond: 12.5e6 });
     await this.sites.start({ east: 2, west: 1 });
     // A switchover also replaces the first tunnel, which does not pass through the relay.
     do {
       await eventually('the switchover', () =>
-        east.box.ok('switchover', 'east').then(Boolean, () => false),
+        east.runtime.ok('switchover', 'east').then(Boolean, () => false),
       );
     } while ((await east.status()).primary !== 'east-0');
     for (const { agentPid, mysqldPid } of [await firstMember(east), await firstMember(west)]) {

@@ -68,7 +68,7 @@ function startLoad(login) {
 }
 
 async function measure(cluster, isWarming: boolean) {
-  const { demo, box, status, metric, pagesRead, query } = cluster;
+  const { demo, runtime, status, metric, pagesRead, query } = cluster;
   const { primary, members } = await status();
   const target = members.find(({ name }) => name !== primary).name;
   const ratio = () => metric(target, 'radondb_buffer_pool_warm_ratio');
@@ -91,7 +91,7 @@ async function measure(cluster, isWarming: boolean) {
     await sleep(1_000 * seconds);
     const pagesBefore = await pagesRead(target);
     const switchAtMs = performance.now();
-    await box.switchover('demo', { to: target, timeoutMs: 10_000 });
+    await runtime.switchover('demo', { to: target, timeoutMs: 10_000 });
     // Until here, the old primary may have served.
     const switchoverMs = Math.round(performance.now() - switchAtMs);
     await sleep(AFTER_MS);

@@ -1,4 +1,4 @@
-import { type BoxLayout, boxLayout, defaultDataFolder } from '@radondb/local-runtime';
+import { type DataFolderLayout, dataFolderLayout, defaultDataFolder } from '@radondb/local-runtime';
 import { quote } from '@radondb/runtime/command';
 import type { Terminal } from './terminal.ts';
 
@@ -18,16 +18,16 @@ export interface DataOption {
 }
 
 /** The data folder that is meant: `--data`, RADONDB_DATA, or the default. */
-export function layoutOf(context: Context, options: DataOption): BoxLayout {
+export function layoutOf(context: Context, options: DataOption): DataFolderLayout {
   const { env } = context;
-  return boxLayout(options.data || env['RADONDB_DATA'] || defaultDataFolder(env));
+  return dataFolderLayout(options.data || env['RADONDB_DATA'] || defaultDataFolder(env));
 }
 
 /**
  * What a line that is pasted into another terminal needs to find the same data folder: nothing for
  * the default one. RADONDB_DATA may not be set there.
  */
-export function dataArgument(context: Pick<Context, 'env'>, layout: BoxLayout): string {
-  if (layout.root === boxLayout(defaultDataFolder(context.env)).root) return '';
+export function dataArgument(context: Pick<Context, 'env'>, layout: DataFolderLayout): string {
+  if (layout.root === dataFolderLayout(defaultDataFolder(context.env)).root) return '';
   return ` --data ${quote(layout.root)}`;
 }

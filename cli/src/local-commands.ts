@@ -1,11 +1,15 @@
 /** The operator words its advice for Kubernetes. For a local cluster, it has to name the data folder. */
-import type { BoxLayout, ClusterView } from '@radondb/local-runtime';
+import type { ClusterView, DataFolderLayout } from '@radondb/local-runtime';
 import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument } from './context.ts';
 
 type Environment = Pick<Context, 'env'>;
 
-export function withLocalCommands(text: string, context: Environment, layout: BoxLayout): string {
+export function withLocalCommands(
+  text: string,
+  context: Environment,
+  layout: DataFolderLayout,
+): string {
   return text.replaceAll(
     /(?:kubectl )?\bradondb ((?:separate|restore|reset-passwords|scale|switchover|(?:backup )?verify) [a-z\d-]+)/g,
     (_, command: string) => `${commandName()} ${command}${dataArgument(context, layout)}`,
@@ -15,7 +19,7 @@ export function withLocalCommands(text: string, context: Environment, layout: Bo
 export function withLocalAdvice(
   view: ClusterView,
   context: Environment,
-  layout: BoxLayout,
+  layout: DataFolderLayout,
 ): ClusterView {
   const { status } = view.cluster;
   if (status?.conditions === undefined) return view;

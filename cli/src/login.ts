@@ -1,8 +1,8 @@
 import type { Login } from '@radondb/api';
 import {
-  type BoxLayout,
   clusterLayout,
   clusterNames,
+  type DataFolderLayout,
   isDataFolder,
   originalOf,
   readCredentials,
@@ -13,7 +13,7 @@ import { upCommandFor } from './require-runtime.ts';
 
 /** How the application account of a cluster logs in. @throws NotFoundError when there is no such cluster. */
 export async function readLogin(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   name: string,
   endpoint: 'primary' | 'replicas',
 ): Promise<Login> {
@@ -40,7 +40,7 @@ export async function readLogin(
 }
 
 /** @throws NotFoundError that names the clusters there are. */
-export async function requireCluster(layout: BoxLayout, name: string): Promise<void> {
+export async function requireCluster(layout: DataFolderLayout, name: string): Promise<void> {
   const names = (await isDataFolder(layout.root)) ? await clusterNames(layout) : [];
   if (names.includes(name)) return;
   const there = names.length === 0 ? 'it holds none' : `it holds ${names.join(', ')}`;

@@ -43,7 +43,7 @@ export async function withPersonalEndpoint(
 ): Promise<void> {
   const { withPersonalAccount } = await import('./kube/personal.ts');
   await withAccess(context, options, async (access) => {
-    const local = access.isBox && (await readLogin(layoutOf(context, options), name, endpoint));
+    const local = access.isLocal && (await readLogin(layoutOf(context, options), name, endpoint));
     const wish = { cluster: name, expiresInMs: options.expiresIn };
     await withPersonalAccount(access, context.terminal, wish, async (account) => {
       if (local) return await work({ ...local, ...account });

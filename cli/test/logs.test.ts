@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { boxLayout, clusterLayout, memberLayout } from '@radondb/local-runtime';
+import { clusterLayout, dataFolderLayout, memberLayout } from '@radondb/local-runtime';
 import { LogLines } from '../src/output/log-lines.ts';
 import { ReportedLogs } from '../src/report/logs.ts';
 import { fakeApi } from './fake-api.ts';
@@ -23,7 +23,7 @@ const lines = (...records) => records.map((it) => `${JSON.stringify(it)}\n`).joi
 async function localLogs(t, current, rotated = '') {
   const data = temporaryFolder(t);
   await stoppedCluster(data);
-  const { agentLog } = memberLayout(clusterLayout(boxLayout(data), 'demo'), 'demo-0');
+  const { agentLog } = memberLayout(clusterLayout(dataFolderLayout(data), 'demo'), 'demo-0');
   mkdirSync(dirname(agentLog), { recursive: true });
   writeFileSync(agentLog, current);
   writeFileSync(`${agentLog}.1`, rotated);

@@ -3,7 +3,12 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { boxLayout, type ClusterView, clusterLayout, memberLayout } from '@radondb/local-runtime';
+import {
+  type ClusterView,
+  clusterLayout,
+  dataFolderLayout,
+  memberLayout,
+} from '@radondb/local-runtime';
 import { mysqldErrors } from '../src/up/mysqld-errors.ts';
 
 const AT = '2026-12-20T07:08:02.345846Z 0 [ERROR]';
@@ -15,7 +20,7 @@ const STARTS = [
 async function errorsIn(t: TestContext, lines: readonly string[]): Promise<readonly string[]> {
   const data = await mkdtemp(join(tmpdir(), 'radondb-errors-'));
   t.after(async () => await rm(data, { recursive: true }));
-  const layout = boxLayout(data);
+  const layout = dataFolderLayout(data);
   const log = memberLayout(clusterLayout(layout, 'demo'), 'demo-0').mysqldLog;
   await mkdir(dirname(log), { recursive: true });
   await writeFile(log, `${lines.join('\n')}\n`);

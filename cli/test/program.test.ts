@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { boxLayout, clusterLayout, memberLayout } from '@radondb/local-runtime';
+import { clusterLayout, dataFolderLayout, memberLayout } from '@radondb/local-runtime';
 import { runCli } from './run-cli.ts';
 import { stoppedCluster } from './stopped-cluster.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -120,7 +120,7 @@ test('the last status gives local commands, and says that they need the cluster 
   assert.match(err, /second terminal/);
 });
 
-test('credentials need no running box, in every form', async (t) => {
+test('credentials need no running local runtime, in every form', async (t) => {
   const data = temporaryFolder(t);
   await stoppedCluster(data);
   const ask = async (format: string) =>
@@ -138,7 +138,7 @@ test('credentials need no running box, in every form', async (t) => {
 test('logs of members are merged by time and readable', async (t) => {
   const data = temporaryFolder(t);
   await stoppedCluster(data);
-  const files = clusterLayout(boxLayout(data), 'demo');
+  const files = clusterLayout(dataFolderLayout(data), 'demo');
   const log = (member: string, ...lines: string[]): void => {
     const { agentLog } = memberLayout(files, member);
     mkdirSync(join(agentLog, '..'), { recursive: true });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { boxLayout } from '@radondb/local-runtime';
+import { dataFolderLayout } from '@radondb/local-runtime';
 import { serveControl } from '../../local-runtime/src/control/server.ts';
 import { fakeApi } from './fake-api.ts';
 import { runCli } from './run-cli.ts';
@@ -12,7 +12,7 @@ import { temporaryFolder } from './temporary-folder.ts';
 async function switchOver(t, { spec = {}, status = {}, state = 'Refused', isKube = false }) {
   const data = temporaryFolder(t);
   await stoppedCluster(data);
-  const layout = boxLayout(data);
+  const layout = dataFolderLayout(data);
   const metadata = { name: 'demo', namespace: 'default', uid: 'u', resourceVersion: '1' };
   const cluster = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata, spec, status };
   const asked = [];

@@ -4,7 +4,6 @@
  */
 
 import {
-  Gate,
   type KubeObject,
   type KubeReader,
   keyOf,
@@ -15,6 +14,7 @@ import {
   type ReflectorOptions,
   type Resource,
   type RunnableSource,
+  Semaphore,
 } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import type { Logger } from 'pino';
@@ -48,7 +48,7 @@ export function createSources(options: {
   readonly group?: NamespaceGroup;
 }): Sources {
   const { client, logger, observer, group } = options;
-  const listGate = new Gate(LISTS_AT_ONCE);
+  const listSemaphore = new Semaphore(LISTS_AT_ONCE);
   const follow = (
     resource: Resource,
     more: Partial<ReflectorOptions<KubeObject>> = {},
@@ -57,7 +57,7 @@ export function createSources(options: {
       client,
       resource,
       logger,
-      listGate,
+      listSemaphore,
       project: cachedPart(resource),
       ...(observer === undefined ? {} : { observer }),
       ...more,

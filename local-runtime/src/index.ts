@@ -1,4 +1,3 @@
-export type { Box } from './runtime.ts';
 export { clusterNames, readAppliedSpec } from './cluster/applied.ts';
 export { readLastStatus } from './cluster/cluster-files.ts';
 export {
@@ -9,12 +8,12 @@ export {
 export { readCredentials } from './cluster/credentials.ts';
 export { readLocalState } from './cluster/local-state.ts';
 export { upgradeWarnings } from './cluster/upgrade-warnings.ts';
-export { type BoxClient, connectBox } from './control/client.ts';
+export { connectRuntime, type RuntimeClient } from './control/client.ts';
 export { originalOf } from './data-folder/identity.ts';
 export {
-  type BoxLayout,
-  boxLayout,
   clusterLayout,
+  type DataFolderLayout,
+  dataFolderLayout,
   defaultDataFolder,
   memberLayout,
 } from './data-folder/layout.ts';
@@ -24,5 +23,6 @@ export { lastLines } from './kubelet/agent-log.ts';
 export { type LogLine, parseLogLine } from './kubelet/plain-log-line.ts';
 export { endAll, waitForEnd } from './processes/end-processes.ts';
 export { endOrphans, findOrphans } from './processes/orphans.ts';
-export { startBox } from './start-runtime.ts';
+export type { LocalRuntime } from './runtime.ts';
+export { startRuntime } from './start-runtime.ts';
 export { findTools, type ToolProgress } from './tools.ts';

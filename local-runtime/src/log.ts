@@ -7,7 +7,7 @@ import { type Logger, pino } from 'pino';
 const UNWRITTEN_BYTES = 1024 ** 2;
 
 /** Creates the log of the local runtime. It has the agents' format, so the logs can be merged. */
-export function createBoxLog(file: string, { sync = false } = {}): Logger {
+export function createRuntimeLog(file: string, { sync = false } = {}): Logger {
   // pino would open the file in the background, and throw if the process exits before that.
   mkdirSync(dirname(file), { recursive: true });
   const dest = openSync(file, 'a', 0o600);

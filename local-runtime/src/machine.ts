@@ -6,7 +6,7 @@ import type { KubeClient, KubeObject } from '@radondb/kube';
 import type { Logger } from 'pino';
 import { AGENT_IMAGE } from './control-plane/agent-image.ts';
 import type { ApiAddress } from './control-plane/supervise.ts';
-import { type BoxLayout, clusterLayout, memberLayout } from './data-folder/layout.ts';
+import { clusterLayout, type DataFolderLayout, memberLayout } from './data-folder/layout.ts';
 import { agentEnvironment } from './kubelet/agent-command.ts';
 import type { PodAddresses } from './pods/addresses.ts';
 import { prepareImages } from './pods/images.ts';
@@ -17,7 +17,7 @@ import type { Programs } from './programs.ts';
 import type { ToolProgress, Tools } from './tools.ts';
 
 export interface MachineOptions {
-  readonly layout: BoxLayout;
+  readonly layout: DataFolderLayout;
   readonly client: KubeClient;
   readonly api: ApiAddress;
   readonly issueToken: IssueToken;
@@ -80,13 +80,13 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
   });
 }
 
-function hostsFileOf(layout: BoxLayout): string {
+function hostsFileOf(layout: DataFolderLayout): string {
   return join(layout.node, 'hosts.json');
 }
 
 /** The folder with a member's data and logs, such as `clusters/demo/members/demo-0`. */
 function memberFolder(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   namespace: string,
   member: string | undefined,
 ): string | null {

@@ -20,17 +20,17 @@ import { LocalClusters } from './cluster/local-clusters.ts';
 import { requireSeries } from './cluster/require-series.ts';
 import { refuseRetainedData } from './cluster/retained-data.ts';
 import { isAwaited, storedClusters } from './cluster/stored-clusters.ts';
-import { type BoxInfo, type ControlServer, serveControl } from './control/server.ts';
+import { type ControlServer, type RuntimeInfo, serveControl } from './control/server.ts';
 import { clientOf } from './control-plane/connection.ts';
 import { keptApiPort, saveApiPort } from './control-plane/kept-port.ts';
 import { ControlPlaneProcess } from './control-plane/supervise.ts';
 import { takeApiKind } from './data-folder/api-kind.ts';
-import type { BoxLayout } from './data-folder/layout.ts';
+import type { DataFolderLayout } from './data-folder/layout.ts';
 import { type Lock, takeLock } from './data-folder/lock.ts';
 import { openDataFolder } from './data-folder/open.ts';
 import { requireSpace } from './data-folder/space.ts';
 import { writeFileAtomic } from './files/write-file-atomic.ts';
-import { createBoxLog } from './log.ts';
+import { createRuntimeLog } from './log.ts';
 import { type MachineOptions, startMachine } from './machine.ts';
 import { serveKeptPage } from './page/kept-port.ts';
 import { localHistory } from './page/local-history.ts';
@@ -47,7 +47,7 @@ import { findTools, type ToolProgress, type Tools } from './tools.ts';
 /** A member is killed when its shutdown has made no progress for this long. */
 const STOP_STALLED_MS = 120_000;
 
-export interface BoxOptions {
+export interface RuntimeOptions {
   readonly dataFolder: string;
   /** The validated clusters to run. */
   readonly clusters: readonly MysqlCluster[];
@@ -58,7 +58,7 @@ export interface BoxOptions {
   readonly env: NodeJS.ProcessEnv;
   /** The command line, which is shown to a user who finds the data folder locked. */
   readonly command: string;
-  /** Cancels the startup and any download. Use `stop` once the box has started. */
+  /** Cancels the startup and any download. Use `stop` once the local runtime has started. */
   readonly signal: AbortSignal;
   readonly onProgress: (progress: ToolProgress) => void;
   readonly onChange: () => void;
@@ -73,8 +73,8 @@ export interface BoxOptions {
 }
 
 /** The local runtime of one data folder: a Kubernetes API, one node, and the clusters on it. */
-export interface Box {
-  readonly layout: BoxLayout;
+export interface LocalRuntime {
+  readonly layout: DataFolderLayout;
   readonly page: string | null;
   /** The local names of the clusters that this start should make Ready. */
   readonly awaited: readonly string[];
@@ -89,30 +89,30 @@ export interface Box {
  * the lock.
  * @throws CommandError, or ToolMissingError if MySQL is not available
  */
-export async function startBox(options: BoxOptions): Promise<Box> {
+export async function startRuntime(options: RuntimeOptions): Promise<LocalRuntime> {
   if (process.platform !== 'linux') {
     throw new MachineError(
       `Clusters run on Linux (x64, arm64) only, not on ${process.platform}: use a Linux machine, a container or WSL 2`,
     );
   }
   const layout = await openDataFolder(options.dataFolder);
-  const log = createBoxLog(layout.boxLog);
+  const log = createRuntimeLog(layout.runtimeLog);
   const lock = await takeLock(layout, options.command);
-  const box = new RunningBox(layout, lock, log, options);
+  const runtime = new RunningRuntime(layout, lock, log, options);
   try {
-    await box.start();
-    return box;
+    await runtime.start();
+    return runtime;
   } catch (error) {
-    await box.stop();
+    await runtime.stop();
     throw error;
   }
 }
 
-class RunningBox implements Box {
-  readonly layout: BoxLayout;
+class RunningRuntime implements LocalRuntime {
+  readonly layout: DataFolderLayout;
   awaited: readonly string[] = [];
   readonly #lock: Lock;
-  readonly #options: BoxOptions;
+  readonly #options: RuntimeOptions;
   readonly #log: Logger;
   #control: ControlServer | null = null;
   #page: StatusPage | null = null;
@@ -121,9 +121,9 @@ class RunningBox implements Box {
   #node: RunningNode | null = null;
   #clusters: LocalClusters | null = null;
   readonly #ended = new AbortController();
-  #phase: BoxInfo['phase'] = 'starting';
+  #phase: RuntimeInfo['phase'] = 'starting';
 
-  constructor(layout: BoxLayout, lock: Lock, log: Logger, options: BoxOptions) {
+  constructor(layout: DataFolderLayout, lock: Lock, log: Logger, options: RuntimeOptions) {
     this.layout = layout;
     this.#lock = lock;
     this.#options = options;
@@ -286,7 +286,7 @@ class RunningBox implements Box {
     throw new NotFoundError(`There is no cluster ${name} here: ${names || 'none is running yet'}`);
   }
 
-  #info(): BoxInfo {
+  #info(): RuntimeInfo {
     const known = (this.#clusters?.all ?? []).map(([name]) => name);
     const { clusters, onlyIfEmpty } = this.#options;
     const expected = onlyIfEmpty ? this.awaited : clusters.map((it) => it.metadata.name);

@@ -1,7 +1,7 @@
-import type { Box, BoxOptions } from './runtime.ts';
+import type { LocalRuntime, RuntimeOptions } from './runtime.ts';
 
-/** Loads box.ts on demand, so that commands that need no server code start faster. */
-export async function startBox(options: BoxOptions): Promise<Box> {
-  const box = await import('./runtime.ts');
-  return await box.startBox(options);
+/** Loads runtime.ts on demand, so that commands that need no server code start faster. */
+export async function startRuntime(options: RuntimeOptions): Promise<LocalRuntime> {
+  const runtime = await import('./runtime.ts');
+  return await runtime.startRuntime(options);
 }

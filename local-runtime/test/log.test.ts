@@ -11,8 +11,8 @@ const FULL = '/dev/full';
 /** Returns the output of a process that creates a log, runs `statements` and exits. */
 async function endOf(file: string, sync: boolean, statements: string): Promise<string> {
   const program = `
-    import { createBoxLog } from '${new URL('../src/log.ts', import.meta.url)}';
-    const log = createBoxLog('${file}', { sync: ${sync} });
+    import { createRuntimeLog } from '${new URL('../src/log.ts', import.meta.url)}';
+    const log = createRuntimeLog('${file}', { sync: ${sync} });
     ${statements}
     process.on('exit', (code) => console.log('ends with', code));
     process.exit(3);`;

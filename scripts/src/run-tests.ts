@@ -8,11 +8,11 @@ import {
   USAGE,
 } from './testing/arguments.ts';
 import { formatSlowest, readTimes, saveTimes, slowestFirst } from './testing/file-times.ts';
-import { type Gate, openGate } from './testing/test-run.ts';
 import { endLeftovers, markDescendants } from './testing/leftovers.ts';
 import { runTier, type TierResult } from './testing/run-tier.ts';
 import { shardOfFiles } from './testing/shards.ts';
 import { filesNotRun, formatSummary, totalsOf } from './testing/summary.ts';
+import { openTestRun, type TestRun } from './testing/test-run.ts';
 import {
   CHAOS_MAIN,
   listTestFiles,
@@ -37,12 +37,12 @@ type Selection = {
   readonly files: readonly string[];
 };
 
-async function select({ tiers, filters, gate }: RunTestsArguments): Promise<Selection[]> {
+async function select({ tiers, filters, testRun }: RunTestsArguments): Promise<Selection[]> {
   const selections: Selection[] = [];
   for (const tier of tiers) {
     const matching = applyFilters(await listTestFiles(ROOT, tier), filters);
     if (matching.length > 0 || filters.length === 0)
-      selections.push({ tier, matching, files: shardOfFiles(matching, gate.shard) });
+      selections.push({ tier, matching, files: shardOfFiles(matching, testRun.shard) });
   }
   return selections;
 }
@@ -54,29 +54,29 @@ async function main(args: RunTestsArguments, signal: AbortSignal): Promise<numbe
     return 1;
   }
   const selected = selections.flatMap(({ files }) => files);
-  if (selected.length === 0 && args.gate.shard.count > 1)
+  if (selected.length === 0 && args.testRun.shard.count > 1)
     throw new Error('This shard has no test file. Use fewer shards.');
-  const gate = await openGate(ROOT, args.gate);
+  const testRun = await openTestRun(ROOT, args.testRun);
   if (args.lists) {
-    for (const file of selected) if (gate.needs(file)) print(`${file}\n`);
+    for (const file of selected) if (testRun.needs(file)) print(`${file}\n`);
     return 0;
   }
-  print(gate.heading);
-  if (args.gate.resumes) await endLeftovers(gate.folder, print);
-  markDescendants(gate.folder);
-  process.env['RADONDB_TEST_SEED'] = String(gate.start.seed);
+  print(testRun.heading);
+  if (args.testRun.resumes) await endLeftovers(testRun.folder, print);
+  markDescendants(testRun.folder);
+  process.env['RADONDB_TEST_SEED'] = String(testRun.start.seed);
   // Only the runner downloads MySQL. A test must not reach a public registry by accident.
   process.env['RADONDB_MYSQL_SOURCES'] = 'none';
   const results: TierResult[] = [];
   for (const selection of selections)
-    results.push(await runOrExplain(selection, args, gate, signal));
+    results.push(await runOrExplain(selection, args, testRun, signal));
   const fileResults = results.flatMap((result) => (result.ran ? result.files : []));
   await saveTimes(ROOT, fileResults);
   print(formatSlowest(fileResults));
   const left = TIER_NAMES.filter((tier) => !args.tiers.includes(tier));
   if (args.filters.length === 0 && left.length > 0)
     print(`\nnot run: ${left.map((tier) => `${tier} (npm run test:${tier})`).join(', ')}\n`);
-  print(gate.remarks(selected, filesNotRun(results)));
+  print(testRun.remarks(selected, filesNotRun(results)));
   print(formatSummary(results));
   return exitCodeOf(totalsOf(results).failed, filesNotRun(results));
 }
@@ -84,13 +84,13 @@ async function main(args: RunTestsArguments, signal: AbortSignal): Promise<numbe
 async function runOrExplain(
   { tier, matching, files: selected }: Selection,
   args: RunTestsArguments,
-  gate: Gate,
+  testRun: TestRun,
   signal: AbortSignal,
 ): Promise<TierResult> {
-  const { isStrict, resumes } = args.gate;
-  const files = slowestFirst(selected, await readTimes(ROOT)).filter((file) => gate.needs(file));
+  const { isStrict, resumes } = args.testRun;
+  const files = slowestFirst(selected, await readTimes(ROOT)).filter((file) => testRun.needs(file));
   // Failed files come last, or one that keeps failing could use up every budget.
-  const hasFailed = (file: string): number => Number(gate.verdict(file).state === 'failed');
+  const hasFailed = (file: string): number => Number(testRun.verdict(file).state === 'failed');
   if (resumes) files.sort((left, right) => hasFailed(left) - hasFailed(right));
   const earlier = resumes ? `, and ${selected.length - files.length} that passed earlier` : '';
   print(`== ${tier}: ${files.length} files${earlier}\n`);
@@ -113,7 +113,7 @@ async function runOrExplain(
     files,
     isVerbose,
     failsOnSkip: isStrict,
-    gate,
+    testRun,
     print,
     signal,
   });

@@ -248,7 +248,7 @@ test('files that start whole clusters run one at a time, after the others', asyn
   const order: string[] = [];
   await runTier({
     ...{ root, tier: 'integration', isVerbose: false, signal: t.signal },
-    gate: { run: root, hasTime: () => true, record: async () => {} },
+    testRun: { run: root, hasTime: () => true, record: async () => {} },
     files: [
       'test/integration/cluster/cli-a.test.ts',
       'test/integration/local/cluster/local-b.test.ts',

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseArguments } from '../src/testing/arguments.ts';
-import { gateOptions } from '../src/testing/test-run-options.ts';
 import { shardOfFiles } from '../src/testing/shards.ts';
+import { testRunOptions } from '../src/testing/test-run-options.ts';
 import { listTestFiles, ROOT, runsAlone } from '../src/testing/tiers.ts';
 import {
   type Attempt,
@@ -90,15 +90,15 @@ test('the seed is fixed unless the option or the variable gives another', () => 
     RADONDB_TEST_SETTINGS: 'x',
     A: 'b',
   };
-  assert.equal(gateOptions({}, {}).seed, 1);
-  assert.equal(gateOptions({}, env).seed, 7);
-  assert.equal(gateOptions({ seed: '8' }, env).seed, 8);
-  assert.ok(new Set([1, 2, 3].map(() => gateOptions({ seed: 'random' }, env).seed)).size > 1);
-  assert.equal(gateOptions({}, env).variables, 'RADONDB_TEST_SETTINGS=x RADONDB_TEST_SYNC_MS=2');
+  assert.equal(testRunOptions({}, {}).seed, 1);
+  assert.equal(testRunOptions({}, env).seed, 7);
+  assert.equal(testRunOptions({ seed: '8' }, env).seed, 8);
+  assert.ok(new Set([1, 2, 3].map(() => testRunOptions({ seed: 'random' }, env).seed)).size > 1);
+  assert.equal(testRunOptions({}, env).variables, 'RADONDB_TEST_SETTINGS=x RADONDB_TEST_SYNC_MS=2');
 });
 
 test('invalid options are refused with the reason', () => {
-  assert.equal(gateOptions({ budget: '1.5h' }, {}).budgetMs, 5_400_000);
+  assert.equal(testRunOptions({ budget: '1.5h' }, {}).budgetMs, 5_400_000);
   const invalid = {
     shard: ['0/8', '9/8', '3', '1/0', ''],
     budget: ['10', '0m', '-1m', '1d'],

@@ -6,7 +6,7 @@ import { serialize } from 'node:v8';
 import { timelineFolder } from '@radondb/api/backup';
 import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { followArchive, readArchive } from '@radondb/backup/archiver';
-import { boxLayout, connectBox } from '@radondb/local-runtime';
+import { connectRuntime, dataFolderLayout } from '@radondb/local-runtime';
 import { listBackups, listTimelines } from '../../lib/backup/src/backups/catalog.ts';
 import { VolumeStore } from '../../lib/backup/src/store/volume-store.ts';
 import { seededRandom } from '../checker/random.ts';
@@ -42,8 +42,8 @@ export async function recordArchivedRun(folder: string, { seed, faults, limitMs 
   const cluster = clusterIn(folder, 'original', await writeManifest(REPOSITORY, folder, 3));
   try {
     await cluster.start(NEVER);
-    const box = await connectBox(boxLayout(join(folder, 'original')));
-    const status = async () => (await box.clusters())[0].status;
+    const runtime = await connectRuntime(dataFolderLayout(join(folder, 'original')));
+    const status = async () => (await runtime.clusters())[0].status;
     await eventually('a window', async () => (await status()).recoverable?.length > 0, WAIT_MS);
     const database = new MysqlDatabase(await cluster.credentials());
     const pace = { ...PACE, waitMs: [100, 600], stopMs: [1_500, 2_500] };

@@ -3,7 +3,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FailoverRecord } from '@radondb/api';
-import { type BoxClient, boxLayout, connectBox } from '@radondb/local-runtime';
+import { connectRuntime, dataFolderLayout, type RuntimeClient } from '@radondb/local-runtime';
 import { Profile, type ProfileOptions } from '../support/cluster/profile.ts';
 import { parseAgentLog } from './agent-log.ts';
 import { parseStatus } from './cluster-status.ts';
@@ -66,7 +66,7 @@ export class LocalCluster implements ChaosCluster {
   readonly profile: Profile;
   readonly #options: LocalClusterOptions;
   readonly #env: NodeJS.ProcessEnv;
-  #connected: BoxClient | null = null;
+  #connected: RuntimeClient | null = null;
   #credentials: Credentials | null = null;
   #mayRun = false;
 
@@ -121,7 +121,7 @@ export class LocalCluster implements ChaosCluster {
   }
 
   async view(): Promise<ClusterView> {
-    const clusters = await (await this.#box()).clusters();
+    const clusters = await (await this.#runtime()).clusters();
     return parseStatus(clusters.find(({ metadata }) => metadata.name === CLUSTER));
   }
 
@@ -139,7 +139,7 @@ export class LocalCluster implements ChaosCluster {
   async switchover(): Promise<CommandResult> {
     const order = { to: null, timeoutMs: SWITCHOVER_DEADLINE_MS };
     try {
-      const { from, to, writesShutMs } = await (await this.#box()).switchover(CLUSTER, order);
+      const { from, to, writesShutMs } = await (await this.#runtime()).switchover(CLUSTER, order);
       return { done: true, text: `${from} → ${to}, shut for ${Math.round(writesShutMs)} ms` };
     } catch (error) {
       return { done: false, text: error instanceof Error ? error.message : String(error) };
@@ -147,12 +147,12 @@ export class LocalCluster implements ChaosCluster {
   }
 
   async failovers(): Promise<readonly FailoverRecord[]> {
-    const views = await (await this.#box()).views();
+    const views = await (await this.#runtime()).views();
     return views.find(({ cluster }) => cluster.metadata.name === CLUSTER)?.failovers ?? [];
   }
 
   async raftLeader(): Promise<string | undefined> {
-    const views = await (await this.#box()).views();
+    const views = await (await this.#runtime()).views();
     return views.flatMap((it) => it.members).find((it) => it.raftRole === 'leader')?.name;
   }
 
@@ -229,9 +229,9 @@ export class LocalCluster implements ChaosCluster {
     return join(this.#options.dataFolder, 'clusters', CLUSTER, 'members', member);
   }
 
-  async #box(): Promise<BoxClient> {
-    this.#connected ??= await connectBox(boxLayout(this.#options.dataFolder));
-    if (this.#connected === null) throw new Error('the box does not answer');
+  async #runtime(): Promise<RuntimeClient> {
+    this.#connected ??= await connectRuntime(dataFolderLayout(this.#options.dataFolder));
+    if (this.#connected === null) throw new Error('the local runtime does not answer');
     return this.#connected;
   }
 

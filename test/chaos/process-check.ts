@@ -32,7 +32,10 @@ export function isOurs(target: Target, dataFolder: string): boolean {
 /** What the product runs; a `tail` of one of its logs is not ours to end. */
 const PROGRAM = /^(node|mysqld|setpriv|ld-linux)/;
 
-/** The product's processes that name the data folder in their arguments: box, agents, mysqlds. */
+/**
+ * The product's processes that name the data folder in their arguments: local runtime, agents,
+ * mysqlds.
+ */
 export function processesOf(dataFolder: string): readonly { pid: number; words: string }[] {
   const known = new Set([process.pid, process.ppid]);
   return readdirSync('/proc')

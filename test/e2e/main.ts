@@ -1,9 +1,13 @@
 /** `npm run test:e2e`: real kubelets, real pods, clients through the Services. */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type Gate, openGate } from '../../scripts/src/testing/test-run.ts';
-import { GATE_OPTIONS, GATE_USAGE, gateOptions } from '../../scripts/src/testing/test-run-options.ts';
 import { shardOf } from '../../scripts/src/testing/shards.ts';
+import { openTestRun, type TestRun } from '../../scripts/src/testing/test-run.ts';
+import {
+  TEST_RUN_OPTIONS,
+  TEST_RUN_USAGE,
+  testRunOptions,
+} from '../../scripts/src/testing/test-run-options.ts';
 import { ROOT } from '../../scripts/src/testing/tiers.ts';
 import { exitCodeOf } from '../../scripts/src/testing/verdict.ts';
 import { textTable } from '../chaos/text-table.ts';
@@ -46,7 +50,7 @@ import { STORAGE_SCENARIOS } from './scenarios/storage.ts';
 import { TLS_SCENARIOS } from './scenarios/tls.ts';
 import { sequencesOf } from './sequences.ts';
 
-const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--network-policies] [--list] ${GATE_USAGE} [part of a scenario's name …]`;
+const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--network-policies] [--list] ${TEST_RUN_USAGE} [part of a scenario's name …]`;
 const SCENARIOS: readonly Scenario[] = [
   // First, so that their own cluster is gone before the shared one starts.
   ...RED_HAT_SCENARIOS,
@@ -100,7 +104,7 @@ async function main(): Promise<number> {
       from: { type: 'string' },
       help: { type: 'boolean' },
       'network-policies': { type: 'boolean' },
-      ...GATE_OPTIONS,
+      ...TEST_RUN_OPTIONS,
       times: { type: 'string', default: '1' },
     },
   });
@@ -119,12 +123,12 @@ async function main(): Promise<number> {
       (values.short !== true || isShort === true) &&
       (positionals.length === 0 || positionals.some((part) => name.includes(part))),
   );
-  const given = gateOptions(values, process.env);
+  const given = testRunOptions(values, process.env);
   const variant = [given.variables, hasPolicies && '--network-policies', from && `--from=${from}`];
   const options = { ...given, variables: variant.filter(Boolean).join(' ') };
   const sequences = shardOf(sequencesOf(chosen, INSEPARABLE), options.shard, (it) => it.length);
   const names = sequences.flat().map(({ name }) => name);
-  const earlier = await openGate(ROOT, options);
+  const earlier = await openTestRun(ROOT, options);
   const needed = sequences.filter((it) => it.some(({ name }) => earlier.needs(name)));
   if (values.list === true) {
     for (const { name } of needed.flat()) print(name);
@@ -156,15 +160,15 @@ async function main(): Promise<number> {
     stop.signal,
     AbortSignal.timeout(Math.min(deadlineMs, 2 ** 31 - 1)),
   ]);
-  const gate = await openGate(ROOT, options, start);
+  const testRun = await openTestRun(ROOT, options, start);
   const { seed } = start;
   process.env['RADONDB_TEST_SEED'] = String(seed);
-  print(gate.heading.trimEnd());
+  print(testRun.heading.trimEnd());
   const began = performance.now();
   const onStep = (what: string): void =>
     print(`${((performance.now() - began) / 1_000).toFixed(1).padStart(7)} s  ${what}`);
   const nodes = await startNodeCluster({ nodes: NODES, programs, signal, onStep });
-  const witness = join(gate.run, 'pods');
+  const witness = join(testRun.run, 'pods');
   let notRun = queue.length;
   let current: Running | undefined;
   const outcomes: Outcome[] = [];
@@ -183,7 +187,7 @@ async function main(): Promise<number> {
     for (const scenario of queue) {
       signal.throwIfAborted();
       // A sequence that the budget cut would have to start again.
-      if (!gate.hasTime() && needed.some(([first]) => first === scenario)) break;
+      if (!testRun.hasTime() && needed.some(([first]) => first === scenario)) break;
       current = { name: scenario.name, began: performance.now() };
       notRun -= 1;
       const mysql = await clusters.next(scenario);
@@ -193,7 +197,7 @@ async function main(): Promise<number> {
       });
       members = scenario.members ?? members;
       stop.signal.throwIfAborted();
-      await record(gate, current, outcome);
+      await record(testRun, current, outcome);
       current = undefined;
       outcomes.push(outcome);
       onStep(describe(outcome));
@@ -208,21 +212,21 @@ async function main(): Promise<number> {
     print(`FAILED: ${problem}`);
     // An interrupted scenario has neither passed nor failed.
     if (current !== undefined && !stop.signal.aborted)
-      await record(gate, current, { ...NOTHING, scenario: current.name, problems: [problem] });
+      await record(testRun, current, { ...NOTHING, scenario: current.name, problems: [problem] });
     await saveWitness(nodes, join(witness, 'end'));
     outcomes.push({ ...NOTHING, problems: ['the run did not end well'] });
   } finally {
     await nodes.down();
   }
   onStep('nothing is left');
-  process.stdout.write(gate.remarks(names, notRun));
+  process.stdout.write(testRun.remarks(names, notRun));
   return conclude(outcomes, witness, seed, notRun);
 }
 
 type Running = { readonly name: string; readonly began: number };
 
-async function record(gate: Gate, { name, began }: Running, outcome: Outcome): Promise<void> {
-  await gate.record({
+async function record(testRun: TestRun, { name, began }: Running, outcome: Outcome): Promise<void> {
+  await testRun.record({
     name,
     outcome: outcome.problems.length === 0 ? 'passed' : 'failed',
     durationMs: performance.now() - began,

@@ -10,7 +10,10 @@ import { type ApiServer, startApiServer } from '../../local-runtime/src/api-serv
 import { startTestWebhook } from '../long/local/api-conformance/webhook.ts';
 import { waiting } from '../support/wait.ts';
 
-/** What the box does beyond kube-apiserver: the parts of kube-controller-manager our objects need, and staying. */
+/**
+ * What the local runtime does beyond kube-apiserver: the parts of kube-controller-manager our
+ * objects need, and staying.
+ */
 
 type Json = Record<string, unknown>;
 interface Answer {
@@ -122,12 +125,12 @@ async function isGone(client: Client, path: string): Promise<boolean> {
   return (await ask(client, `GET ${path}`)).code === 404;
 }
 
-describe("the box's API server", () => {
+describe('the built-in API server', () => {
   const ended = new AbortController();
   let folder = '';
   let server: ApiServer;
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'radondb-box-api-'));
+    folder = await mkdtemp(join(tmpdir(), 'radondb-api-'));
     server = await startApiServer({ dataDir: folder, log: QUIET, signal: ended.signal });
   });
   after(async () => {
@@ -445,9 +448,9 @@ async function spawnServer(folder: string): Promise<Client & { kill(): Promise<v
   };
 }
 
-describe("the box's API server, killed", () => {
+describe('the built-in API server, killed', () => {
   it('has everything it acknowledged, and sends watchers of the past to a new list', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'radondb-box-api-'));
+    const folder = await mkdtemp(join(tmpdir(), 'radondb-api-'));
     try {
       const first = await spawnServer(folder);
       const acknowledged: string[] = [];

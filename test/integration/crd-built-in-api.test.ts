@@ -33,4 +33,4 @@ async function start(): Promise<Server> {
 // Where nobody reads the output a missing program must be a failure.
 const skip = kubectl instanceof Error && process.env['CI'] !== 'true' ? kubectl.message : false;
 
-describeKinds("the box's API server", skip, start);
+describeKinds('the built-in API server', skip, start);

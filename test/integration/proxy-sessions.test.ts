@@ -341,8 +341,8 @@ function timing() {
     const { port } = pair.target(0);
     await idle.query('DO 0');
     await inTransaction.query('BEGIN');
-    await pair.admins[0].query("DO GET_LOCK('gate', 0)");
-    const slow = ask(running, "CONCAT(GET_LOCK('gate', 60), RELEASE_LOCK('gate'), @@port)");
+    await pair.admins[0].query("DO GET_LOCK('latch', 0)");
+    const slow = ask(running, "CONCAT(GET_LOCK('latch', 60), RELEASE_LOCK('latch'), @@port)");
     const waiting =
       "(SELECT COUNT(*) FROM information_schema.processlist WHERE STATE = 'User lock')";
     await eventually('it runs', async () => (await ask(pair.admins[0], waiting)) === 1);
@@ -350,7 +350,7 @@ function timing() {
     await eventually('the idle one has left', async () => (await pair.proxied()) === 2);
     const waits = ask(idle, '@@port');
     assert.equal(await ask(inTransaction, '@@port'), port);
-    await pair.admins[0].query("DO RELEASE_LOCK('gate')");
+    await pair.admins[0].query("DO RELEASE_LOCK('latch')");
     assert.equal(await slow, `11${port}`);
     await inTransaction.query('COMMIT');
     await pair.switchOver();

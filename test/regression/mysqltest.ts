@@ -1,6 +1,6 @@
 /** Reads the SQL statements of a file in the language of mysqltest. Text is bytes, as latin1. */
 
-const MOST_INCLUDES = 8;
+const MAX_INCLUDES = 8;
 const BLOCK = /^(perl|write_file|append_file)\b\s*(\S*)\s*(\S*)/;
 const SQL =
   /^[\s(]*(select|with|insert|replace|update|delete|create|alter|drop|rename|truncate|set|begin|start\s+transaction|commit|rollback|savepoint|release|call|prepare|execute|deallocate|analyze|optimize|repair|lock|unlock|do|grant|revoke|use|xa)\b/i;
@@ -41,7 +41,7 @@ export function sqlOf(path: string, read: (path: string, from: string) => string
       if (name === 'if' || name === 'while') {
         if (skipped > 0 || !holds(rest.replace(/^\(\s*(.*?)\s*\)$/s, '$1'))) skipped += 1;
       } else if (skipped > 0) skipped -= name === '}' ? 1 : 0;
-      else if (name === 'source' && depth < MOST_INCLUDES) include(expand(rest), file, depth + 1);
+      else if (name === 'source' && depth < MAX_INCLUDES) include(expand(rest), file, depth + 1);
       else if (name === 'let') {
         const [, variable, text = ''] = /^\$?(\w+)\s*=\s*(.*)$/s.exec(rest) ?? [];
         const value = expand(text);

@@ -36,7 +36,7 @@ export async function checkBounds(site: Site, peaks: Usage): Promise<void> {
     peaks[what] = Math.max(peaks[what] ?? 0, Math.round(value));
     assert.ok(value <= BOUNDS[what], `${what} is ${value}, above ${BOUNDS[what]}. ${whose}`);
   };
-  const processes = processesOf(site.box.data);
+  const processes = processesOf(site.runtime.data);
   note('processes', processes.length, processes.map(({ words }) => words.slice(0, 150)).join('\n'));
   for (const { pid, words } of processes) {
     const kind = words.includes('--cluster-config')
@@ -48,7 +48,7 @@ export async function checkBounds(site: Site, peaks: Usage): Promise<void> {
     note(`${kind}MiB`, kiB / 1024, words);
     note(`${kind}Files`, files, words);
   }
-  const redoMiB = site.box.profile.settings === 'default' ? 0 : await addedRedoMiB(site);
+  const redoMiB = site.runtime.profile.settings === 'default' ? 0 : await addedRedoMiB(site);
   for (const { name, local } of (await site.status()).members) {
     // After a restore in place, the previous data directory is kept, with its own redo log.
     const copies = existsSync(restoreLayout(local.dataDir).undo) ? 2 : 1;

@@ -199,9 +199,11 @@ function checkClosings({ load, setting }: Stage): void {
   }
 }
 
-function loggedReasons({ box }: Site, reasons: RegExp): number[] {
-  return globSync(['logs/box.log*', 'clusters/demo/members/*/logs/agent.log*'], { cwd: box.data })
-    .flatMap((file) => readFileSync(join(box.data, file), 'utf8').split('\n'))
+function loggedReasons({ runtime }: Site, reasons: RegExp): number[] {
+  return globSync(['logs/box.log*', 'clusters/demo/members/*/logs/agent.log*'], {
+    cwd: runtime.data,
+  })
+    .flatMap((file) => readFileSync(join(runtime.data, file), 'utf8').split('\n'))
     .filter((line) => reasons.test(line))
     .map((line) => JSON.parse(line).time);
 }

@@ -135,7 +135,7 @@ export class Load {
   async #open(site: Site): Promise<Session> {
     // The proxy handles encrypted and unencrypted sessions differently.
     const connection = await site.connect(
-      this.#random.next() < 0.5 ? { ssl: site.box.profile.client.ssl } : {},
+      this.#random.next() < 0.5 ? { ssl: site.runtime.profile.client.ssl } : {},
     );
     try {
       await connection.rows('SET session_track_gtids = OWN_GTID, lock_wait_timeout = 20');

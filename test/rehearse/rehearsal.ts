@@ -87,7 +87,7 @@ async function play(stage: Stage, actions: readonly Action[], dice: Random, reco
 /** Saves the logs and the objects of each site. */
 export async function saveEvidence(stage: Stage, folder: string): Promise<void> {
   for (const site of stage.sites) {
-    await saveLogs(site.box.data, join(folder, site.name));
+    await saveLogs(site.runtime.data, join(folder, site.name));
     for (const kind of ['mysqlclusters', 'mysqlusers', 'backups', 'restores', 'pods', 'events']) {
       const items = await Promise.race([site.list(kind), sleep(5_000)]).catch(String);
       await writeFile(

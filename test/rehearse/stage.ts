@@ -76,7 +76,7 @@ export class Stage {
     });
     const profile = { lacksProxy: releasedRoot !== null };
     const siteOf = (name, own) =>
-      new Site(name, { box: new DemoCluster({}, profile), clusterName: 'demo', spec: own });
+      new Site(name, { runtime: new DemoCluster({}, profile), clusterName: 'demo', spec: own });
     this.sites =
       this.setting.kind === 'sites'
         ? [
@@ -85,7 +85,7 @@ export class Stage {
           ]
         : [siteOf('east', spec)];
     if (releasedRoot !== null) {
-      this.active.box.main = join(releasedRoot, 'cli/src/main.ts');
+      this.active.runtime.main = join(releasedRoot, 'cli/src/main.ts');
       this.active.isReleased = true;
     }
     await this.active.up(() => this.#putSecrets(this.active));
@@ -144,7 +144,7 @@ export class Stage {
   }
 
   async pair(...options: string[]): Promise<void> {
-    const peer = ['--peer-data', this.standby.box.data, '--timeout', '200s'];
+    const peer = ['--peer-data', this.standby.runtime.data, '--timeout', '200s'];
     await this.active.command('site', 'pair', 'demo', ...peer, ...options);
     if (this.#secrets.age === undefined) return;
     const key = { 'archive.key': this.#secrets.age.identity };
@@ -200,7 +200,7 @@ export class Stage {
   async close(): Promise<void> {
     await this.load.stop();
     await this.consumer?.stop();
-    for (const { box } of this.sites) await box.close();
+    for (const { runtime } of this.sites) await runtime.close();
     await this.minio?.stop();
   }
 }

@@ -8,7 +8,7 @@ import { timeoutSignal } from '@radondb/runtime';
 import type { AgentHandlers } from '../http/agent-api.ts';
 import { ApiFailureError } from '../http/api-failure.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
-import { currentPrimaryship } from './core/cluster-log.ts';
+import { currentPrimaryTerm } from './core/cluster-log.ts';
 import type { MemberContext } from './member/context.ts';
 import type { Member } from './member/member.ts';
 import { isSameMembership } from './member/membership/membership.ts';
@@ -103,7 +103,7 @@ export async function switchover(
 ): Promise<SwitchoverAnswer> {
   const { cluster, config, peers } = context;
   const signal = timeoutSignal(request.timeoutMs, caller);
-  const primary = currentPrimaryship(cluster.state)?.primary;
+  const primary = currentPrimaryTerm(cluster.state)?.primary;
   try {
     if (primary === undefined || primary === config.member || cluster.state.phase !== 'open')
       return await member.switchover(request, signal);

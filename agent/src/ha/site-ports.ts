@@ -83,7 +83,7 @@ export interface SiteLink {
   /** Whether a recent `applyArchive` gave up on the store, which has not answered since. */
   isArchiveSilent?(): boolean;
   readonly seeds?: SiteSeeds;
-  /** Whether the other site is cloning this member, other than through the gate. */
+  /** Whether the other site is cloning this member, other than through the hold-back queue. */
   isDonor?(): boolean;
   /** A forced promotion of the other site that this member has found in the backup store. */
   promotion?(): Promotion | null;
@@ -98,7 +98,7 @@ export type TunnelEnd =
   /** For a clone of this member. The standby checks the copy before it uses it (D2). */
   | { readonly kind: 'donor' }
   | {
-      readonly kind: 'gate';
+      readonly kind: 'writer';
       /** Aborts when the epoch or the term ends. */
       readonly signal: AbortSignal;
       /** Acknowledgements that commits wait for now. At zero, semi-sync is off on purpose. */

@@ -1,7 +1,7 @@
 /** What tasks may know about the binlog archive. */
 import type { ArchiveReport } from '@radondb/api/agent-protocol';
 import type { AgentConfig } from '../config/agent-config.ts';
-import { type ClusterState, currentPrimaryship } from '../ha/core/cluster-log.ts';
+import { type ClusterState, currentPrimaryTerm } from '../ha/core/cluster-log.ts';
 import { isStandby } from '../ha/core/site.ts';
 import type { TaskContext } from './task.ts';
 
@@ -17,7 +17,7 @@ export async function primaryArchive(
   { config, view, peers, reported }: TaskContext,
   signal: AbortSignal,
 ): Promise<ArchiveReport | null> {
-  const primary = currentPrimaryship(view.cluster())?.primary;
+  const primary = currentPrimaryTerm(view.cluster())?.primary;
   if (primary === undefined) return null;
   if (primary === config.member) return reported().archive ?? null;
   const report = await peers.status(primary, { timeoutMs: STATUS_MS, signal }).catch(() => null);

@@ -9,7 +9,7 @@ import {
   type ElectEntry,
   EMPTY_CLUSTER,
   type OpenEntry,
-  type Primaryship,
+  type PrimaryTerm,
   type RevokeEntry,
 } from '../../src/ha/core/cluster-log.ts';
 import type { LeaderView, MemberObservation } from '../../src/ha/core/coordinate.ts';
@@ -84,7 +84,7 @@ export function anOpenCluster(...more: readonly ClusterEntry[]): ClusterState {
   return aCluster(found('A', 'B', 'C'), revoke(1), elect(1, 'A'), open(1), ...more);
 }
 
-export function aPrimaryship(change: Partial<Primaryship> = {}): Primaryship {
+export function aPrimaryTerm(change: Partial<PrimaryTerm> = {}): PrimaryTerm {
   return { epoch: 1, primary: 'A', uuid: uuid(1), base: '', barrier: '', ...change };
 }
 
@@ -229,8 +229,8 @@ export function anyGtids(): fc.Arbitrary<GtidSet> {
     .map((parts) => gtids(parts.map(([u, from, more]) => `${u}:${from}-${from + more}`).join(' ')));
 }
 
-export function anyPrimaryship(): fc.Arbitrary<Primaryship> {
+export function anyPrimaryTerm(): fc.Arbitrary<PrimaryTerm> {
   return fc
     .tuple(fc.integer({ min: 1, max: 3 }), anyGtids())
-    .map(([n, base]) => aPrimaryship({ epoch: n, uuid: uuid(n), base: base.toString() }));
+    .map(([n, base]) => aPrimaryTerm({ epoch: n, uuid: uuid(n), base: base.toString() }));
 }

@@ -9,13 +9,13 @@ import {
   type Promised,
   voidContent,
 } from '../../src/ha/core/choose.ts';
-import type { ClusterState, Primaryship } from '../../src/ha/core/cluster-log.ts';
+import type { ClusterState, PrimaryTerm } from '../../src/ha/core/cluster-log.ts';
 import {
   aCluster,
   anOpenCluster,
   anyGtids,
-  anyPrimaryship,
-  aPrimaryship,
+  anyPrimaryTerm,
+  aPrimaryTerm,
   aPromise,
   elect,
   found,
@@ -323,7 +323,7 @@ suite('properties of the choice', () => {
         const isDiverged = ({ content }: Promised): boolean =>
           !isEmptyGtids(voidContent(content, historyOf(state, answers)));
         // The lineage starts at the last opened epoch, so no acknowledged write is void in it.
-        const isWholeBy = (history: Primaryship): boolean => {
+        const isWholeBy = (history: PrimaryTerm): boolean => {
           const counted = answers.filter(({ content }) =>
             containsGtids(choice.base, subtractGtids(content, voidContent(content, history))),
           );
@@ -341,7 +341,7 @@ suite('properties of the choice', () => {
 
   test('content splits into a valid part and a void part that is disjoint from the base', async () => {
     await fc.assert(
-      fc.property(anyGtids(), anyPrimaryship(), (content, history) => {
+      fc.property(anyGtids(), anyPrimaryTerm(), (content, history) => {
         const wrong = voidContent(content, history);
         const valid = subtractGtids(content, wrong);
         assert.equal(unionGtids(wrong, valid).toString(), content.toString());
@@ -356,7 +356,7 @@ suite('properties of the choice', () => {
   test('without any history all content is void', () => {
     assert.equal(voidContent(gtids('1:1'), null).toString(), gtids('1:1').toString());
     assert.ok(
-      isEmptyGtids(voidContent(gtids('1:1-3'), aPrimaryship({ base: gtids('1:1').toString() }))),
+      isEmptyGtids(voidContent(gtids('1:1-3'), aPrimaryTerm({ base: gtids('1:1').toString() }))),
     );
   });
 });

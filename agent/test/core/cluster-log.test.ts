@@ -5,7 +5,7 @@ import {
   acknowledgementsFor,
   applyEntry,
   type ClusterEntry,
-  currentPrimaryship,
+  currentPrimaryTerm,
   EMPTY_CLUSTER,
   FAILOVERS_KEPT,
   lastOpened,
@@ -25,7 +25,7 @@ suite('the cluster log', () => {
   test('goes from bootstrapped through revoked and elected to open', () => {
     const state = anOpenCluster();
     assert.equal(state.phase, 'open');
-    assert.equal(currentPrimaryship(state)?.primary, 'A');
+    assert.equal(currentPrimaryTerm(state)?.primary, 'A');
     assert.deepEqual(state.config, { version: 1, voters: ['A', 'B', 'C'], w: 1 });
   });
 
@@ -39,7 +39,7 @@ suite('the cluster log', () => {
   test('the first elect of an epoch wins (X11)', () => {
     const elected = anOpenCluster(revoke(2), elect(2, 'B'));
     assert.match(refusal(elected, elect(2, 'C')), /not revoked/);
-    assert.equal(currentPrimaryship(elected)?.primary, 'B');
+    assert.equal(currentPrimaryTerm(elected)?.primary, 'B');
   });
 
   test('rejects an elect for another epoch, without a revoke, or of a non-voter', () => {
@@ -167,7 +167,7 @@ suite('the cluster log', () => {
           if (!applied) assert.equal(next, state);
           assert.ok(next.epoch === state.epoch || next.epoch === state.epoch + 1);
           assert.ok(next.config.version >= state.config.version);
-          const current = currentPrimaryship(next);
+          const current = currentPrimaryTerm(next);
           if (current !== null) {
             assert.equal(elected.get(current.epoch) ?? current.primary, current.primary);
             elected.set(current.epoch, current.primary);

@@ -3,9 +3,9 @@ import { suite, test } from 'node:test';
 import { containsGtids, isEmptyGtids, subtractGtids, unionGtids } from '@radondb/api';
 import * as fc from 'fast-check';
 import { beyond, isWholeAgain, lostIn, planFollow } from '../../src/ha/core/content.ts';
-import { anyGtids, anyPrimaryship, aPrimaryship, gtids, uuid } from './builders.ts';
+import { anyGtids, anyPrimaryTerm, aPrimaryTerm, gtids, uuid } from './builders.ts';
 
-const second = aPrimaryship({
+const second = aPrimaryTerm({
   epoch: 2,
   primary: 'B',
   uuid: uuid(2),
@@ -46,16 +46,16 @@ suite('planning how a replica follows a new primary', () => {
 
   test('never keeps a void transaction, and trims exactly the void ones', async () => {
     await fc.assert(
-      fc.property(anyGtids(), anyGtids(), anyPrimaryship(), (kept, relayed, primaryship) => {
-        const plan = planFollow({ kept, relayed }, primaryship);
+      fc.property(anyGtids(), anyGtids(), anyPrimaryTerm(), (kept, relayed, primaryTerm) => {
+        const plan = planFollow({ kept, relayed }, primaryTerm);
         const all = unionGtids(kept, relayed);
-        const wrong = beyond(all, primaryship);
+        const wrong = beyond(all, primaryTerm);
         if (plan.kind === 'point') assert.ok(isEmptyGtids(wrong));
-        if (plan.kind === 'reseed') assert.ok(!isEmptyGtids(beyond(kept, primaryship)));
+        if (plan.kind === 'reseed') assert.ok(!isEmptyGtids(beyond(kept, primaryTerm)));
         if (plan.kind !== 'trim') return;
         assert.equal(plan.void_.toString(), wrong.toString());
         assert.ok(containsGtids(all, plan.mustHold));
-        assert.ok(isEmptyGtids(beyond(plan.mustHold, primaryship)));
+        assert.ok(isEmptyGtids(beyond(plan.mustHold, primaryTerm)));
         assert.ok(isEmptyGtids(subtractGtids(plan.mustHold, subtractGtids(all, plan.void_))));
       }),
       { numRuns: 500 },

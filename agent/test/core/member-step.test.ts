@@ -227,7 +227,7 @@ suite('properties of the next step', () => {
           assert.ok(v.leaseValid && v.prepared === v.state.epoch && v.state.phase === 'open');
         if (step.do === 'start') assert.equal(v.inService, null);
         if (step.do === 'follow' || step.do === 'reseed')
-          assert.notEqual(step.primaryship.primary, v.self);
+          assert.notEqual(step.primaryTerm.primary, v.self);
         if (step.do === 'promote' || step.do === 'propose-open')
           assert.equal(v.state.phase, 'elected');
         if (step.do === 'initialise') assert.ok(!v.hasData && v.caughtUp);

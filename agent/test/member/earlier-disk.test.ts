@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { type ClusterRecovery, parseGtidSet } from '@radondb/api';
 import { choosePrimary } from '../../src/ha/core/choose.ts';
-import { applyEntry, currentPrimaryship, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
+import { applyEntry, currentPrimaryTerm, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
 import { MemberFile, MemberFileError, type MemberRecord } from '../../src/ha/disk/member-file.ts';
 import {
   comeBack,
@@ -126,7 +126,7 @@ suite('a disk from before a recovery', () => {
       },
     ]);
     assert.equal(choice.kind, 'elect', JSON.stringify(choice));
-    assert.equal(currentPrimaryship(state), null);
+    assert.equal(currentPrimaryTerm(state), null);
   });
 
   test('of any other member rejoins as amnesiac, and cannot be rewound', async (t) => {

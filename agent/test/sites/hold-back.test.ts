@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runGate } from '../../src/ha/sites/hold-back.ts';
+import { forwardCommitted } from '../../src/ha/sites/hold-back.ts';
 
 test('what arrives during one check for commits passes together after the next', async (t) => {
   const server = createServer({ noDelay: true }).listen(0, '127.0.0.1');
@@ -36,13 +36,13 @@ test('what arrives during one check for commits passes together after the next',
       return [{ owned: '' }];
     },
   };
-  const gate = runGate(peer, {
+  const forwarding = forwardCommitted(peer, {
     sessions: { use: (_use, work) => work(session) },
     mysqld: { host: '127.0.0.1', port: server.address().port },
-    end: { kind: 'gate', signal: t.signal, waitsFor: () => 0 },
+    end: { kind: 'writer', signal: t.signal, waitsFor: () => 0 },
     isCompressed: false,
   });
   (await connected)[0].write('a');
-  await gate;
+  await forwarding;
   assert.deepEqual(steps, ['check', 'a', 'check', 'bcdef']);
 });

@@ -51,7 +51,7 @@ export async function createBackup(
       `${cluster} is a standby and takes no backups: create the backup at the active site, ${spec.sites?.active}`,
     );
   if (spec.backup === undefined) {
-    const how = access.isBox
+    const how = access.isLocal
       ? `add "backup: {}" to its spec and start it with ${access.command} up -f FILE`
       : 'set spec.backup.store';
     throw new NotDoneError(`${cluster} has no backup store: ${how}`);

@@ -3,7 +3,7 @@ import type { Backup } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { isPassing } from '../kube/patient-look.ts';
+import { isTransient } from '../kube/patient-look.ts';
 import type { Terminal } from '../terminal.ts';
 import { withProgress } from '../transfer/progress.ts';
 import { progressOf } from './describe.ts';
@@ -37,7 +37,7 @@ export async function waitForBackup(
         if (backup === null || until(backup)) return backup;
         progress = printable(progressOf(backup));
       } catch (error) {
-        if (!isPassing(error)) throw error;
+        if (!isTransient(error)) throw error;
         progress = 'The API server is unreachable.';
       }
       if (performance.now() > endMs) {

@@ -4,7 +4,7 @@ import { EXIT, NotDoneError, UsageError } from '../exit-codes.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { requireCluster } from '../login.ts';
-import { requireBox } from '../require-runtime.ts';
+import { requireRuntime } from '../require-runtime.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 
 interface Options extends KubeOptions {
@@ -50,7 +50,7 @@ async function showLocalPage(
     throw new UsageError('--port is for Kubernetes only: local clusters already serve the page');
   const layout = layoutOf(context, options);
   if (name !== undefined) await requireCluster(layout, name);
-  const { page } = await (await requireBox(layout)).info();
+  const { page } = await (await requireRuntime(layout)).info();
   if (page === null) throw new NotDoneError('The status page has not started yet: try again');
   context.terminal.out(`Status page: ${page}\n`);
 }

@@ -50,26 +50,26 @@ async function examine(
   const version = await serverVersion(access);
   const crds = await checkCrds(access);
   // With npm start the controller and the volumes are parts of the same program.
-  const isBox = access.isBox || version.includes('radondb-box') || isOfThisMachine(access);
-  const watched = isBox ? null : await watchedNamespaces(access, options.operatorNamespace);
+  const isLocal = access.isLocal || version.includes('radondb-box') || isOfThisMachine(access);
+  const watched = isLocal ? null : await watchedNamespaces(access, options.operatorNamespace);
   const base = [
     ok('api server', `Reachable: ${version}.`),
     ...crds,
-    ...(isBox ? [] : await checkController(access, options.operatorNamespace)),
-    ...(isBox ? [] : await checkRoles(access, watched !== null)),
+    ...(isLocal ? [] : await checkController(access, options.operatorNamespace)),
+    ...(isLocal ? [] : await checkRoles(access, watched !== null)),
     ...(watched ? await checkNamespaces(access, watched, options.operatorNamespace) : []),
   ];
   // Without its kinds there is nothing more to ask about.
   if (crds.some(({ level }) => level === 'problem')) return base;
   const clusters = await listClusters(access, namespace);
-  const agents = isBox ? [] : await checkAgents(access, namespace, options.operatorNamespace);
-  const outdated = clusters.filter((it) => access.isBox || hasOtherAgent(agents, it));
+  const agents = isLocal ? [] : await checkAgents(access, namespace, options.operatorNamespace);
+  const outdated = clusters.filter((it) => access.isLocal || hasOtherAgent(agents, it));
   const { checkEngines } = await import('../doctor/check-engines.ts');
   return [
     ...base,
-    ...(await checkWebhook(access, isBox)),
-    ...(isBox ? [] : await checkStorage(access, clusters, namespace)),
-    ...(isBox ? [] : await checkRights(access)),
+    ...(await checkWebhook(access, isLocal)),
+    ...(isLocal ? [] : await checkStorage(access, clusters, namespace)),
+    ...(isLocal ? [] : await checkRights(access)),
     ...agents,
     ...(await checkClusters(access, clusters)),
     ...(await checkEngines(context, options, outdated)),

@@ -2,15 +2,15 @@ import { readdir, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import {
-  type BoxLayout,
-  connectBox,
+  connectRuntime,
+  type DataFolderLayout,
   endAll,
   endOrphans,
   findHolder,
   isDataFolder,
   waitForEnd,
 } from '@radondb/local-runtime';
-import { BoxFailedError } from '@radondb/runtime/command';
+import { RuntimeFailedError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
@@ -37,14 +37,14 @@ export function downCommand(context: Context): Command {
     });
 }
 
-async function down(context: Context, layout: BoxLayout, options: Options): Promise<void> {
+async function down(context: Context, layout: DataFolderLayout, options: Options): Promise<void> {
   const { terminal } = context;
   if (!(await isDataFolder(layout.root))) {
     terminal.out(`There is no radondb data in ${layout.root}\n`);
     return;
   }
   if (options.delete === true && options.yes !== true) await confirm(context, layout);
-  const stopped = await stopBox(context, layout);
+  const stopped = await stopRuntime(context, layout);
   const orphans = await endOrphans(layout.root);
   if (stopped) terminal.out('Stopped.\n');
   else if (orphans.length > 0) terminal.out(`Stopped ${orphans.length} leftover processes.\n`);
@@ -67,18 +67,21 @@ async function deleteFolder(path: string): Promise<void> {
   await rmdir(path).catch(() => {});
 }
 
-/** @returns false when no box was running. @throws BoxFailedError when it does not end. */
-async function stopBox({ terminal }: Context, layout: BoxLayout): Promise<boolean> {
+/**
+ * @returns false when no local runtime was running.
+ * @throws RuntimeFailedError when it does not end.
+ */
+async function stopRuntime({ terminal }: Context, layout: DataFolderLayout): Promise<boolean> {
   const holder = await findHolder(layout);
   if (holder === null) return false;
-  const client = await connectBox(layout).catch(() => null);
+  const client = await connectRuntime(layout).catch(() => null);
   const asked = await client?.down().then(
     () => true,
     () => false,
   );
   const beganAtMs = performance.now();
   while (asked === true && (await waitForEnd([holder], PROGRESS_EVERY_MS)).length > 0) {
-    if ((await connectBox(layout).catch(() => null)) === null) break;
+    if ((await connectRuntime(layout).catch(() => null)) === null) break;
     const seconds = Math.round((performance.now() - beganAtMs) / 1_000);
     terminal.err(`Still stopping after ${seconds} s: waiting for MySQL to shut down.\n`);
   }
@@ -88,13 +91,13 @@ async function stopBox({ terminal }: Context, layout: BoxLayout): Promise<boolea
       : await endAll([holder], STOPS_WITHIN_MS);
   const survivors = left.length > 0 ? await endAll(left, 0) : [];
   if (survivors.length > 0) {
-    throw new BoxFailedError(`Process ${holder.pid} did not exit: kill -9 ${holder.pid}`);
+    throw new RuntimeFailedError(`Process ${holder.pid} did not exit: kill -9 ${holder.pid}`);
   }
   return true;
 }
 
 /** Asks only where somebody can answer: a script that says --delete means it. */
-async function confirm({ terminal }: Context, layout: BoxLayout): Promise<void> {
+async function confirm({ terminal }: Context, layout: DataFolderLayout): Promise<void> {
   if (process.stdin.isTTY !== true) return;
   const questions = createInterface({ input: process.stdin, output: process.stderr });
   try {

@@ -13,7 +13,7 @@ interface Options extends KubeOptions {
   readonly timeout: number;
 }
 
-const MOST = 7;
+const MAX_REPLICAS = 7;
 
 export function scaleCommand(context: Context): Command {
   return withKubeOptions(
@@ -58,7 +58,7 @@ function progressOf(cluster: MysqlCluster): string {
 }
 
 function parseMembers(text: string): number {
-  if (/^\d{1,2}$/.test(text) && Number(text) <= MOST) return Number(text);
+  if (/^\d{1,2}$/.test(text) && Number(text) <= MAX_REPLICAS) return Number(text);
   throw new InvalidArgumentError(
     'It must be 1 to 7 members, or 0 to stop them all and keep their volumes.',
   );

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isTrue, type MysqlCluster } from '@radondb/api';
 import {
-  type BoxLayout,
   type ClusterView,
   clusterLayout,
   clusterNames,
-  connectBox,
+  connectRuntime,
+  type DataFolderLayout,
   isDataFolder,
   readAppliedSpec,
   readLastStatus,
@@ -47,7 +47,7 @@ export function statusCommand(context: Context): Command {
 
 async function showOnce(
   context: Context,
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   name: string | undefined,
   format: StatusFormat,
 ): Promise<void> {
@@ -76,7 +76,7 @@ async function showOnce(
 
 async function watch(
   context: Context,
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   name: string | undefined,
   format: StatusFormat,
 ): Promise<void> {
@@ -96,12 +96,15 @@ async function watch(
   }
 }
 
-/** @returns null when no box runs. @throws NotFoundError when it runs and has not come to the cluster yet. */
+/**
+ * @returns null when no local runtime runs.
+ * @throws NotFoundError when it runs and has not come to the cluster yet.
+ */
 async function runningViews(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   name: string | undefined,
 ): Promise<readonly ClusterView[] | null> {
-  const client = await connectBox(layout);
+  const client = await connectRuntime(layout);
   if (client === null) return null;
   const views = (await client.views()).filter(
     (view) => name === undefined || view.cluster.metadata.name === name,
@@ -112,7 +115,7 @@ async function runningViews(
 }
 
 async function lastViews(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   name: string | undefined,
 ): Promise<readonly ClusterView[]> {
   if (!(await isDataFolder(layout.root))) return [];
@@ -132,7 +135,7 @@ function render(
   views: readonly ClusterView[],
   format: StatusFormat,
   context: Context,
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   isRunning = true,
 ): string {
   switch (format) {

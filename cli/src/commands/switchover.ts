@@ -9,7 +9,7 @@ import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.
 import { newRequestId, operate } from '../kube/operation.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { requireCluster } from '../login.ts';
-import { requireBox } from '../require-runtime.ts';
+import { requireRuntime } from '../require-runtime.ts';
 
 interface Options extends KubeOptions {
   readonly to?: string;
@@ -71,7 +71,7 @@ async function byController(
 async function byAgent(context: Context, name: string, options: Options): Promise<string> {
   const layout = layoutOf(context, options);
   await requireCluster(layout, name);
-  const client = await requireBox(layout);
+  const client = await requireRuntime(layout);
   const read: ReadCluster = async () =>
     (await client.clusters()).find(({ metadata }) => metadata.name === name);
   const cluster = await read();

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { connectBox, upgradeWarnings } from '@radondb/local-runtime';
+import { connectRuntime, upgradeWarnings } from '@radondb/local-runtime';
 import { messageOf } from '@radondb/runtime';
 import { Command, Option } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
@@ -53,8 +53,8 @@ async function up(context: Context, options: Options): Promise<number> {
   const ofUpgrade = options.file === undefined ? [] : await upgradeWarnings(layout, clusters);
   for (const warning of [...warnings, ...ofUpgrade]) context.terminal.err(`warning: ${warning}\n`);
   // Without -f, the sample must not replace the spec of a running cluster.
-  const box = options.file === undefined ? null : await connectBox(layout);
-  if ((await box?.info())?.phase === 'running') {
+  const runtime = options.file === undefined ? null : await connectRuntime(layout);
+  if ((await runtime?.info())?.phase === 'running') {
     const { applyAndWait } = await import('../up/apply.ts');
     await applyAndWait(context, declared, options);
     return EXIT.ok;

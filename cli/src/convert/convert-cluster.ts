@@ -33,8 +33,8 @@ const SERIES = '9.7';
 /** RadonDB's default, which is written down: ours may be another one. */
 const OLD_SIZE = '10Gi';
 /** The least that the new spec takes. */
-const LEAST_MEMORY = '512Mi';
-const LEAST_BYTES = 512 * 1024 * 1024;
+const MIN_MEMORY = '512Mi';
+const MIN_BYTES = 512 * 1024 * 1024;
 const OLD_USER = 'radondb_usr';
 
 type Plain = Record<string, unknown>;
@@ -91,12 +91,12 @@ function resourcesOf(old: OldObject, path: string): Plain {
   const kept: Plain = {};
   for (const part of ['requests', 'limits']) {
     const { cpu, memory: asked, ...others } = recordOf(given[part]);
-    const isLow = asked !== undefined && (readQuantity(String(asked)) ?? LEAST_BYTES) < LEAST_BYTES;
-    const memory = isLow ? LEAST_MEMORY : asked;
+    const isLow = asked !== undefined && (readQuantity(String(asked)) ?? MIN_BYTES) < MIN_BYTES;
+    const memory = isLow ? MIN_MEMORY : asked;
     if (isLow)
       old.note(
         `${path}.${part}.memory`,
-        `was ${String(asked)}; became ${LEAST_MEMORY}, the minimum for MySQL ${SERIES} and its agent`,
+        `was ${String(asked)}; became ${MIN_MEMORY}, the minimum for MySQL ${SERIES} and its agent`,
       );
     kept[part] = without({
       cpu: typeof cpu === 'number' && !Number.isInteger(cpu) ? String(cpu) : cpu,

@@ -86,7 +86,7 @@ export class Drill {
       if (message)
         rows.push({
           ...skipped(step.name, message),
-          result: call.access.isBox ? 'skipped' : 'failed',
+          result: call.access.isLocal ? 'skipped' : 'failed',
         });
       else if (why || stage === null)
         rows.push(skipped(step.name, why ?? `The step ${failed} failed.`));

@@ -89,7 +89,7 @@ export async function withoutMissing(access: KubeAccess, whole: Plan): Promise<U
   const { backup } = plan.spec;
   const missing: Record<string, string> = {};
   for (const { kind, name, field } of referencesIn(MYSQL_CLUSTER_KIND, { backup })) {
-    if (access.isBox && name === LOCAL_STORE_CLAIM) continue;
+    if (access.isLocal && name === LOCAL_STORE_CLAIM) continue;
     if ((await getIfExists(access, kind === 'Secret' ? SECRETS : CLAIMS, name)) === undefined)
       missing[field.endsWith('.identitySecret') ? 'restore' : 'backup'] ??=
         `The ${kind} ${name} of ${field} does not exist in namespace ${access.namespace}.`;

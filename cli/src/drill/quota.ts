@@ -76,7 +76,7 @@ export async function watchingQuota<T>(
   stop: AbortController,
   work: () => Promise<T>,
 ): Promise<T> {
-  if (access.isBox) return await work();
+  if (access.isLocal) return await work();
   const earlier = new Set((await refusals(access, plan)).map((it) => it.uid));
   const done = new AbortController();
   const watch = async (): Promise<void> => {

@@ -20,7 +20,7 @@ import { requireUnselected } from './selectors.ts';
 import { type Plan, planDrill } from './spec.ts';
 
 /** A short `--timeout` must not cut the cleanup short. */
-const LEAST_CLEANUP_MS = 300_000;
+const MIN_CLEANUP_MS = 300_000;
 const EXPIRES = `an operator of 0.5.0 or later deletes it ${SCRATCH_LIFETIME}`;
 
 export interface DrillOptions extends KubeOptions {
@@ -60,7 +60,7 @@ export async function runDrill(
         process.exit(EXIT.interrupted);
       },
     );
-    const call = { access, terminal, waitMs: Math.max(options.timeout, LEAST_CLEANUP_MS) };
+    const call = { access, terminal, waitMs: Math.max(options.timeout, MIN_CLEANUP_MS) };
     const steps = [
       ...(drill ? await watchingQuota(access, plan, stop, () => drill.run()) : []),
       await record(call, 'cleanup', () => cleanUp(call, plan, drill && plan.id, drill?.folder)),
@@ -93,11 +93,11 @@ async function prepare(
   whole: Plan,
 ): Promise<Drill> {
   const { terminal } = context;
-  const { namespace, isBox } = access;
-  if (!isBox) await requireRights(access);
+  const { namespace, isLocal } = access;
+  if (!isLocal) await requireRights(access);
   await requireFreeNames(access, whole);
   const { plan, missing } = await withoutMissing(access, whole);
-  if (!isBox) {
+  if (!isLocal) {
     await requireUnselected(access, plan);
     await requireRoom(access, plan);
   }
@@ -118,7 +118,7 @@ async function prepare(
     plan,
     missing,
     whyNoBackup: why,
-    ...(isBox && { address }),
+    ...(isLocal && { address }),
   });
 }
 

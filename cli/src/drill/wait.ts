@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConnectionError, NotDoneError } from '../exit-codes.ts';
-import { isPassing } from '../kube/patient-look.ts';
+import { isTransient } from '../kube/patient-look.ts';
 import type { Call } from '../restore/follow.ts';
 import { withProgress } from '../transfer/progress.ts';
 
@@ -16,7 +16,7 @@ export async function until<T extends object | null>(
   const repeat = async (): Promise<T> => {
     do {
       const found = await look().catch((error: Error) => {
-        if (isPassing(error) || error instanceof ConnectionError) return error.message;
+        if (isTransient(error) || error instanceof ConnectionError) return error.message;
         throw error;
       });
       if (typeof found !== 'string') return found;

@@ -51,7 +51,7 @@ export async function withAgent<T>(
   target: MemberTarget,
   work: (members: MemberClient, way: MemberTarget) => Promise<T>,
 ): Promise<T> {
-  const forwarding = access.isBox
+  const forwarding = access.isLocal
     ? null
     : await forwardPort(access, { pod: target.member, port: MEMBER_PORTS.api });
   const members = createMemberClient();

@@ -20,7 +20,7 @@ import { messageOf } from '@radondb/runtime';
 import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument, layoutOf, quote } from '../context.ts';
 import { ConnectionError } from '../exit-codes.ts';
-import { requireBox } from '../require-runtime.ts';
+import { requireRuntime } from '../require-runtime.ts';
 import { isKube, type KubeOptions } from './kube-options.ts';
 
 export interface KubeAccess {
@@ -32,7 +32,7 @@ export interface KubeAccess {
   /** Of each request. */
   readonly call: { readonly signal: AbortSignal; readonly timeoutMs: number };
   /** The cluster of `npm start`: it has no pods/log and no port-forward. */
-  readonly isBox: boolean;
+  readonly isLocal: boolean;
   /** `kubectl radondb`, or `radondb`. */
   readonly command: string;
   /** What follows a cluster's name in a line that is pasted: ` -n shop`. */
@@ -51,8 +51,8 @@ export async function connectKube(
   options: KubeOptions,
   maySignIn = true,
 ): Promise<KubeAccess> {
-  const isBox = !isKube(context, options);
-  const source = isBox ? await boxSource(context, options) : sourceOf(context, options);
+  const isLocal = !isKube(context, options);
+  const source = isLocal ? await localSource(context, options) : sourceOf(context, options);
   let connection: KubeconfigConnection;
   try {
     connection = await connectByKubeconfig(source, {
@@ -72,7 +72,7 @@ export async function connectKube(
   const namespace = options.namespace ?? named;
   return {
     client: createKubeClient({ transport }),
-    ...{ transport, namespace, isBox },
+    ...{ transport, namespace, isLocal },
     get config() {
       return connection.config;
     },
@@ -106,9 +106,9 @@ function placesOf(
   };
 }
 
-async function boxSource(context: Context, options: KubeOptions): Promise<KubeconfigSource> {
+async function localSource(context: Context, options: KubeOptions): Promise<KubeconfigSource> {
   const layout = layoutOf(context, options);
-  await requireBox(layout);
+  await requireRuntime(layout);
   return { kind: 'file', path: layout.kubeconfig };
 }
 

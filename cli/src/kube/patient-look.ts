@@ -23,7 +23,7 @@ export function patientLook(
         isAway = false;
         return cluster;
       } catch (error) {
-        if (!isPassing(error) || performance.now() > end) throw error;
+        if (!isTransient(error) || performance.now() > end) throw error;
         if (!isAway) terminal.err(`${name}: the API server is unreachable; still waiting\n`);
         isAway = true;
         await sleep(AGAIN_AFTER_MS);
@@ -32,7 +32,7 @@ export function patientLook(
   };
 }
 
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   if (cause instanceof ApiError) return cause.code === 429 || cause.code >= 500;
   // A login that fails would only be asked for again and again.

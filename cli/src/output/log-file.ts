@@ -4,7 +4,7 @@ import type { Colour, Terminal } from '../terminal.ts';
 import { type LogEntry, LogLines } from './log-lines.ts';
 
 /** So much of an old log is read at first. */
-const MOST_BYTES = 4 * 1024 * 1024;
+const MAX_BYTES = 4 * 1024 * 1024;
 
 /** A member's log, read on from where it was left. */
 export class LogFile {
@@ -14,7 +14,7 @@ export class LogFile {
   #offset: number | null = null;
   #inode = 0;
 
-  constructor(member: string, path: string, firstBytes: number = MOST_BYTES) {
+  constructor(member: string, path: string, firstBytes: number = MAX_BYTES) {
     this.#firstBytes = firstBytes;
     this.#lines = new LogLines(member);
     this.#path = path;

@@ -6,7 +6,7 @@ import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
 import { escapeLines } from '@radondb/api/logs';
 import { ApiError, type KubeObject, type Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
-import { type BoxLayout, clusterLayout, memberLayout } from '@radondb/local-runtime';
+import { clusterLayout, type DataFolderLayout, memberLayout } from '@radondb/local-runtime';
 import { messageOf } from '@radondb/runtime';
 import type { Context } from '../context.ts';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -31,7 +31,7 @@ export interface ReportScope {
   readonly clusters: readonly MysqlCluster[];
   readonly operatorNamespace: string;
   /** Of this machine's clusters. */
-  readonly layout: BoxLayout;
+  readonly layout: DataFolderLayout;
   /** Of each pod. */
   readonly logLines: number;
 }
@@ -166,7 +166,7 @@ async function memberLogs(
   const files: ReportFile[] = [];
   for (const { metadata, status } of clusters)
     for (const { name } of status?.members ?? []) {
-      if (access.isBox) files.push(...(await boxLogs(layout, metadata.name, name)));
+      if (access.isLocal) files.push(...(await localLogs(layout, metadata.name, name)));
       else
         files.push(
           ...(await podLogs(access, { namespace: access.namespace, pod: name, logLines, missing })),
@@ -175,12 +175,12 @@ async function memberLogs(
   return files;
 }
 
-async function boxLogs(
-  box: BoxLayout,
+async function localLogs(
+  folder: DataFolderLayout,
   cluster: string,
   member: string,
 ): Promise<readonly ReportFile[]> {
-  const layout = memberLayout(clusterLayout(box, cluster), member);
+  const layout = memberLayout(clusterLayout(folder, cluster), member);
   const read = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
   const logs = new ReportedLogs(Number.POSITIVE_INFINITY);
   logs.add(new LogLines(member).push(`${await read(layout.agentLog)}\n`));

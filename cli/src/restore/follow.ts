@@ -4,7 +4,7 @@ import type { KubeObject, Resource } from '@radondb/kube';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { isPassing } from '../kube/patient-look.ts';
+import { isTransient } from '../kube/patient-look.ts';
 import type { Terminal } from '../terminal.ts';
 import { withProgress } from '../transfer/progress.ts';
 
@@ -38,7 +38,7 @@ export async function follow<Type extends Reconciled>(
       const found = await client
         .get(resource, { namespace, name }, call)
         .catch((error: unknown) => {
-          if (!isPassing(error)) throw error;
+          if (!isTransient(error)) throw error;
           progress = 'The API server is unreachable.';
         });
       if (found === undefined) continue;

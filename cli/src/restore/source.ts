@@ -81,7 +81,7 @@ export async function findSource(
 async function storeOfDeleted(access: KubeAccess, name: string): Promise<ResolvedSource['store']> {
   const backups = await listBackups(access, name);
   const store = backups.findLast(({ status }) => status?.id !== undefined)?.status?.store;
-  if (store !== undefined || access.isBox) return store ?? LOCAL_STORE;
+  if (store !== undefined || access.isLocal) return store ?? LOCAL_STORE;
   throw new NotFoundError(
     `There is no MysqlCluster ${name} in namespace ${access.namespace}, and no Backup of it. To restore from the store alone, create a cluster with spec.bootstrap.restore`,
   );
@@ -162,7 +162,7 @@ async function ask<Answer>(from: Source, question: Question<Answer>): Promise<An
   const source = await withSecrets(resolved, access.client, { namespace, signal: call.signal });
   const target = await memberOf(from);
   const isLocal = source.store.volume?.claimName === LOCAL_STORE_CLAIM;
-  if (target === null && access.isBox && (isLocal || source.store.volume === undefined)) {
+  if (target === null && access.isLocal && (isLocal || source.store.volume === undefined)) {
     const local = { volumeDir: isLocal ? from.localFolder : undefined, signal: call.signal };
     return await question.local(await import('@radondb/backup/restore'), source, local);
   }

@@ -7,7 +7,7 @@ import { conditionOf } from '../kube/await-spec.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Site } from './peer.ts';
 
-const MOST_NAMED = 10;
+const MAX_NAMED = 10;
 const MISMATCHES = ['SiteCertificatesMatch', 'SiteSettingsMatch'] as const;
 
 /** @param to the standby, or the target of a switch */
@@ -52,8 +52,8 @@ async function accountGap(from: Site, to: Site): Promise<string | undefined> {
   const [wanted = [], present = wanted] = [await namesAt(from), await namesAt(to)];
   const missing = wanted.filter((name) => !present.includes(name));
   if (missing.length === 0) return undefined;
-  const more = missing.length > MOST_NAMED ? ` and ${missing.length - MOST_NAMED} more` : '';
-  return `Site ${to.sites.self} has no MysqlUser ${missing.slice(0, MOST_NAMED).join(', ')}${more}. The accounts work there, but have no connection Secret and cannot be changed. Create the objects with the same namespaces and names.`;
+  const more = missing.length > MAX_NAMED ? ` and ${missing.length - MAX_NAMED} more` : '';
+  return `Site ${to.sites.self} has no MysqlUser ${missing.slice(0, MAX_NAMED).join(', ')}${more}. The accounts work there, but have no connection Secret and cannot be changed. Create the objects with the same namespaces and names.`;
 }
 
 /** The objects that refer to the site's cluster. Undefined if the user may not list them. */

@@ -168,7 +168,7 @@ function activeSite(access: KubeAccess, cluster: MysqlCluster, options: PairOpti
   if (peerSite === undefined || peerSite === self)
     throw new UsageError('Give the two sites different names, as in --site east --peer-site west');
   if (sites !== undefined) return { access, cluster, sites };
-  const needsBalancer = isElsewhere(options) && !access.isBox;
+  const needsBalancer = isElsewhere(options) && !access.isLocal;
   const service = serviceOf({ type: needsBalancer ? 'LoadBalancer' : 'ClusterIP' }, options);
   const secretName = linkServiceName(name);
   const first = { active: self, term: former?.term ?? 1, service };
@@ -244,10 +244,10 @@ async function tellAddress(
 
 /** Where the other site reaches this site's link Service. */
 async function hostOf({ access, cluster, sites }: Site, options: PairOptions): Promise<string> {
-  const { client, call, namespace, isBox } = access;
+  const { client, call, namespace, isLocal } = access;
   const name = linkServiceName(cluster.metadata.name);
   if (!isElsewhere(options)) return `${name}.${namespace}.svc`;
-  const canBeFound = isBox || sites.service?.type === 'LoadBalancer';
+  const canBeFound = isLocal || sites.service?.type === 'LoadBalancer';
   const endMs = performance.now() + Math.min(options.timeout, 300_000);
   while (canBeFound && performance.now() < endMs) {
     const service = await client
@@ -258,7 +258,7 @@ async function hostOf({ access, cluster, sites }: Site, options: PairOptions): P
       });
     const ingress = recordOf(recordOf(service?.['status'])['loadBalancer'])['ingress'];
     const { hostname, ip } = recordOf(Array.isArray(ingress) ? ingress[0] : undefined);
-    const host = isBox ? recordOf(service?.['spec'])['clusterIP'] : (hostname ?? ip);
+    const host = isLocal ? recordOf(service?.['spec'])['clusterIP'] : (hostname ?? ip);
     if (typeof host === 'string') return host.includes(':') ? `[${host}]` : host;
     await sleep(500);
   }

@@ -32,7 +32,7 @@ export interface Surroundings {
 
 export const NOTHING_AROUND: Surroundings = Object.freeze({ pods: [], events: [], unseen: [] });
 
-const MOST_EVENTS = 5;
+const MAX_EVENTS = 5;
 
 export async function lookAround(
   access: KubeAccess,
@@ -104,7 +104,7 @@ export function warningsAbout(
       const key = `${object} ${reason} ${note}`;
       return seen.has(key) ? false : seen.add(key);
     })
-    .slice(0, MOST_EVENTS);
+    .slice(0, MAX_EVENTS);
 }
 
 function toWarning(event: KubeObject): WarningEvent {

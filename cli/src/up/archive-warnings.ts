@@ -1,10 +1,10 @@
 import { glob, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ARCHIVE_INCOMPLETE_FILE } from '@radondb/api/agent-protocol';
-import type { BoxLayout } from '@radondb/local-runtime';
+import type { DataFolderLayout } from '@radondb/local-runtime';
 
 /** What the primaries of stopped local clusters could not archive. */
-export async function archiveWarnings({ clusters }: BoxLayout): Promise<string[]> {
+export async function archiveWarnings({ clusters }: DataFolderLayout): Promise<string[]> {
   const files = glob(`*/members/*/${ARCHIVE_INCOMPLETE_FILE}`, { cwd: clusters });
   const warnings: string[] = [];
   for await (const file of files)

@@ -1,12 +1,12 @@
 import { isMigrating } from '@radondb/api/status';
-import { type BoxLayout, type ClusterView, clusterLayout } from '@radondb/local-runtime';
+import { type ClusterView, clusterLayout, type DataFolderLayout } from '@radondb/local-runtime';
 import { commandName } from '@radondb/runtime/command';
 import { type Context, dataArgument, quote } from '../context.ts';
 
 /** What a person does next: lines to paste. */
 export function connectHelp(
   context: Context,
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   view: ClusterView,
   page: string | null,
 ): readonly string[] {

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { open } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import {
-  type BoxLayout,
   type ClusterView,
+  type DataFolderLayout,
   findHolder,
   heldMessage,
   openDataFolder,
@@ -19,14 +19,17 @@ import { areReady, type Reporter } from './reporter.ts';
 import { onStopSignals } from './stop-signals.ts';
 
 export interface DetachOptions {
-  readonly layout: BoxLayout;
+  readonly layout: DataFolderLayout;
   /** Arguments of the `up` that goes on in the background. */
   readonly args: readonly string[];
   readonly timeoutMs: number;
   readonly reporter: Reporter;
 }
 
-/** Starts a box that outlives this command, and waits until everything is Ready. @returns the exit code. */
+/**
+ * Starts a local runtime that outlives this command, and waits until everything is Ready.
+ * @returns the exit code.
+ */
 export async function startDetached(context: Context, options: DetachOptions): Promise<number> {
   const layout = await openDataFolder(options.layout.root);
   const holder = await findHolder(layout);
@@ -36,7 +39,7 @@ export async function startDetached(context: Context, options: DetachOptions): P
   options.reporter.end();
   if (child.connected) child.disconnect();
   child.unref();
-  const log = `Its log: ${layout.boxLog}`;
+  const log = `Its log: ${layout.runtimeLog}`;
   switch (outcome.kind) {
     case 'ready':
       options.reporter.note(
@@ -76,10 +79,10 @@ type Outcome =
 
 async function spawnDaemon(
   context: Context,
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   args: readonly string[],
 ): Promise<ChildProcess> {
-  await using log = await open(layout.boxLog, 'a', 0o600);
+  await using log = await open(layout.runtimeLog, 'a', 0o600);
   const main = fileURLToPath(new URL('../main.ts', import.meta.url));
   // An installed package cannot run without the flags that bin/launch.sh passes.
   const flags = process.execArgv.filter((it) => /^--(require|disable-warning)=/.test(it));

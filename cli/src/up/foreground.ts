@@ -1,10 +1,10 @@
 import type { Manifest, MysqlCluster } from '@radondb/api';
 import {
-  type Box,
-  type BoxLayout,
   type ClusterView,
+  type DataFolderLayout,
+  type LocalRuntime,
   reasonsNotReady,
-  startBox,
+  startRuntime,
 } from '@radondb/local-runtime';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -21,7 +21,7 @@ import { onStopSignals } from './stop-signals.ts';
 const SHOW_EVERY_MS = 250;
 
 export interface RunOptions {
-  readonly layout: BoxLayout;
+  readonly layout: DataFolderLayout;
   readonly clusters: readonly MysqlCluster[];
   readonly accountObjects: Manifest['accountObjects'];
   /** Whether stored clusters take the place of `clusters`. */
@@ -34,7 +34,11 @@ export interface RunOptions {
   readonly reporter: Reporter;
 }
 
-/** Runs the box in this process until somebody stops it. @returns the exit code. @throws what `startBox` throws */
+/**
+ * Runs the local runtime in this process until somebody stops it.
+ * @returns the exit code.
+ * @throws what `startRuntime` throws
+ */
 export async function runForeground(context: Context, options: RunOptions): Promise<number> {
   const { reporter, layout, clusters } = options;
   const abort = new AbortController();
@@ -42,7 +46,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
   const stopped = new Promise<void>((resolve) => {
     stop = resolve;
   });
-  let box: Box | null = null;
+  let runtime: LocalRuntime | null = null;
   let isReady = false;
   const failures = createFailureMemory();
   const offSignals = onStopSignals(
@@ -52,25 +56,25 @@ export async function runForeground(context: Context, options: RunOptions): Prom
       stop();
     },
     () => {
-      box?.kill();
+      runtime?.kill();
       process.exit(EXIT.interrupted);
     },
   );
   const viewsNow = (): readonly ClusterView[] =>
-    (box?.views() ?? []).map((view) => withLocalAdvice(view, context, layout));
+    (runtime?.views() ?? []).map((view) => withLocalAdvice(view, context, layout));
   const show = throttle(SHOW_EVERY_MS, () => {
-    if (box === null || abort.signal.aborted) return;
+    if (runtime === null || abort.signal.aborted) return;
     const views = viewsNow();
     failures.see(views);
-    isReady ||= areReady(views, box.awaited);
-    reporter.update(views, box.page, box.awaited);
+    isReady ||= areReady(views, runtime.awaited);
+    reporter.update(views, runtime.page, runtime.awaited);
   });
   const sayLate = async (): Promise<void> => {
     const views = viewsNow();
     const errors = await mysqldErrors(layout, views);
     if (isReady || abort.signal.aborted) return;
     const reasons = [...failures.told(), ...views.flatMap(reasonsNotReady), ...errors];
-    if (views.length < (box?.awaited ?? clusters).length)
+    if (views.length < (runtime?.awaited ?? clusters).length)
       reasons.push(
         `the controller has not created all resources yet: see ${layout.controlPlaneLog}`,
       );
@@ -78,7 +82,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
   };
   const late = setTimeout(() => void sayLate(), options.timeoutMs);
   try {
-    box = await startBox({
+    runtime = await startRuntime({
       dataFolder: layout.root,
       clusters,
       accountObjects: options.accountObjects,
@@ -96,7 +100,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     });
     show.call();
     await stopped;
-    await box.stop();
+    await runtime.stop();
     for (const warning of await archiveWarnings(layout)) reporter.note(warning);
     reporter.note(`Stopped. The data is kept: "${upCommandFor(layout)}" starts it again.`);
     return isReady ? EXIT.ok : EXIT.interrupted;

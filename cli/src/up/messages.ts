@@ -1,6 +1,6 @@
 import type { ClusterView } from '@radondb/local-runtime';
 
-/** What a detached box tells the command that started it, while that one waits. */
+/** What a detached local runtime tells the command that started it, while that one waits. */
 export type DaemonMessage =
   | { readonly type: 'progress'; readonly text: string }
   | {

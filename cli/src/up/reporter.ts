@@ -1,5 +1,5 @@
 import { isTrue, localName } from '@radondb/api';
-import type { BoxLayout, ClusterView } from '@radondb/local-runtime';
+import type { ClusterView, DataFolderLayout } from '@radondb/local-runtime';
 import type { Context } from '../context.ts';
 import { clusterLines } from '../output/cluster-table.ts';
 import { createScreen } from '../output/screen.ts';
@@ -32,7 +32,7 @@ function linesOf(
 }
 
 /** A view that is written anew in its place. */
-export function liveReporter(context: Context, layout: BoxLayout, footer: string): Reporter {
+export function liveReporter(context: Context, layout: DataFolderLayout, footer: string): Reporter {
   const { terminal } = context;
   const screen = createScreen(terminal);
   return {
@@ -66,7 +66,7 @@ const NORMAL_STATES = new Set([
 ]);
 
 /** Plain lines for logs and pipes: each only when something changed. */
-export function plainReporter(context: Context, layout: BoxLayout): Reporter {
+export function plainReporter(context: Context, layout: DataFolderLayout): Reporter {
   const { terminal } = context;
   let lastProgress = '';
   let lastProgressAtMs = 0;

@@ -18,8 +18,8 @@ export function memberNames(cluster: ClusterRef, replicas: number): readonly str
 }
 
 /** The largest numbers that a spec allows. */
-export const MOST_VOTERS = 7;
-export const MOST_READERS = 8;
+export const MAX_VOTERS = 7;
+export const MAX_READERS = 8;
 
 /** No cluster name may end with this, or its pods could collide with another cluster's readers. */
 export const READERS_SUFFIX = '-reader';
@@ -36,7 +36,7 @@ export function isReaderName(cluster: ClusterRef, member: string): boolean {
 
 /** Every name that a member of the cluster can have. */
 export function possibleMembers(cluster: ClusterRef): readonly string[] {
-  return [...memberNames(cluster, MOST_VOTERS), ...readerNames(cluster, MOST_READERS)];
+  return [...memberNames(cluster, MAX_VOTERS), ...readerNames(cluster, MAX_READERS)];
 }
 
 /** The cluster that a member belongs to, or null if the text is not a member name. */

@@ -13,7 +13,7 @@ export const RELAY_PORT = 6448;
 /** The `activeSite` of a cluster that is migrating. */
 export const MIGRATION_SOURCE = 'the migration source';
 
-export const MOST_INSPECTED_SESSIONS = 1_000;
+export const MAX_INSPECTED_SESSIONS = 1_000;
 
 /** Why an agent or a proxy closes client sessions. The keys are the `reason` label of a metric. */
 export const DISCONNECTION_CAUSES = Object.freeze({

@@ -15,7 +15,7 @@ const WORKERS = {
   queryLogs: { mib: 60, field: 'spec.logs', name: 'the slow or audit log' },
 } as const;
 /** For more connections, or for one short-lived worker such as that of `verify`. */
-const LEAST_SPARE_MIB = 60;
+const MIN_SPARE_MIB = 60;
 const ADVICE_STEP_MIB = 256;
 
 export type ResidentWorkers = Readonly<Record<keyof typeof WORKERS, boolean>>;
@@ -48,7 +48,7 @@ export function memoryShortage(
   const reserved = reservedMib(workersOf(started), defaultsVersion);
   const poolBytes = ownPoolBytes(spec);
   const spareAt = (mib: number): number => spareMib(mib * MIB, poolBytes, reserved);
-  const isEnough = (mib: number): boolean => spareAt(mib) >= totalMib(workers) + LEAST_SPARE_MIB;
+  const isEnough = (mib: number): boolean => spareAt(mib) >= totalMib(workers) + MIN_SPARE_MIB;
   if (enabled[0] === undefined || !Number.isFinite(limitMib) || isEnough(limitMib)) return null;
   // Start the search at the pool size, so that a huge pool does not make it slow.
   const leastMib = Math.max(limitMib, (poolBytes ?? 0) / MIB);

@@ -1,5 +1,5 @@
 /** A semaphore that limits concurrency. Waiters are admitted in order of arrival. */
-export class Gate {
+export class Semaphore {
   readonly #limit: number;
   readonly #waiting: (() => void)[] = [];
   #active = 0;
@@ -9,7 +9,7 @@ export class Gate {
   }
 
   /** Runs `work` when a slot is free. The signal aborts only the wait. */
-  async pass<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  async run<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
     await this.#enter(signal);
     try {
       return await work();

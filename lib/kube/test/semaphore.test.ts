@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Gate } from '../src/semaphore.ts';
+import { Semaphore } from '../src/semaphore.ts';
 
 const signal = new AbortController().signal;
 
@@ -13,13 +13,13 @@ function aWork() {
   return { over, end };
 }
 
-describe('the gate', () => {
+describe('the semaphore', () => {
   it('limits concurrency and admits waiters in order', async () => {
-    const gate = new Gate(2);
+    const semaphore = new Semaphore(2);
     const works = [aWork(), aWork(), aWork(), aWork()];
     const begun: number[] = [];
     const all = works.map((work, n) =>
-      gate.pass(async () => {
+      semaphore.run(async () => {
         begun.push(n);
         await work.over;
       }, signal),
@@ -35,28 +35,28 @@ describe('the gate', () => {
   });
 
   it('releases the slot of failed work and rethrows its error', async () => {
-    const gate = new Gate(1);
-    const failed = gate.pass(() => Promise.reject(new Error('no answer')), signal);
-    const next = gate.pass(() => Promise.resolve('in'), signal);
+    const semaphore = new Semaphore(1);
+    const failed = semaphore.run(() => Promise.reject(new Error('no answer')), signal);
+    const next = semaphore.run(() => Promise.resolve('in'), signal);
     await assert.rejects(failed, /no answer/);
     assert.equal(await next, 'in');
-    assert.equal(await gate.pass(() => Promise.resolve('free again'), signal), 'free again');
+    assert.equal(await semaphore.run(() => Promise.resolve('free again'), signal), 'free again');
   });
 
   it('removes an aborted waiter without leaking its slot', async () => {
-    const gate = new Gate(1);
+    const semaphore = new Semaphore(1);
     const work = aWork();
-    const first = gate.pass(() => work.over, signal);
+    const first = semaphore.run(() => work.over, signal);
     const gone = new AbortController();
-    const second = gate.pass(() => Promise.resolve('never'), gone.signal);
-    const third = gate.pass(() => Promise.resolve('in'), signal);
+    const second = semaphore.run(() => Promise.resolve('never'), gone.signal);
+    const third = semaphore.run(() => Promise.resolve('in'), signal);
     gone.abort(new Error('the controller ends'));
     await assert.rejects(second, /the controller ends/);
     work.end();
     await first;
     assert.equal(await third, 'in');
     await assert.rejects(
-      gate.pass(() => Promise.resolve(), gone.signal),
+      semaphore.run(() => Promise.resolve(), gone.signal),
       /the controller ends/,
     );
   });

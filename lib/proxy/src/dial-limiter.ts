@@ -20,23 +20,26 @@ export interface DialResult {
   failed(code: string): void;
 }
 
-export interface DialGateOptions {
+export interface DialLimiterOptions {
   /** Connections to one server that it has not greeted. */
   readonly limit: number;
   /** Milliseconds after which a connection without a greeting stops counting toward the limit. */
   readonly greetingMs: number;
 }
 
-export const DIAL_GATE_DEFAULTS: DialGateOptions = Object.freeze({ limit: 64, greetingMs: 250 });
+export const DIAL_LIMITER_DEFAULTS: DialLimiterOptions = Object.freeze({
+  limit: 64,
+  greetingMs: 250,
+});
 
 const KEEP_ALIVE_MS = 15_000;
 
-export class DialGate {
-  readonly #options: DialGateOptions;
+export class DialLimiter {
+  readonly #options: DialLimiterOptions;
   readonly #busy = new Map<string, number>();
   readonly #queues = new Map<string, Set<() => void>>();
 
-  constructor(options: DialGateOptions = DIAL_GATE_DEFAULTS) {
+  constructor(options: DialLimiterOptions = DIAL_LIMITER_DEFAULTS) {
     this.#options = options;
   }
 

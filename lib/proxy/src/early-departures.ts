@@ -7,7 +7,7 @@ import { SessionLink } from './session-link.ts';
 
 const SCAN_MS = 100;
 /** A session cannot be used while it waits for its inspection, so the backlog is limited. */
-const MOST_LEAVING = 512;
+const MAX_LEAVING = 512;
 
 export class EarlyDepartures {
   readonly #links: ReadonlyMap<Link, Backend>;
@@ -40,7 +40,7 @@ export class EarlyDepartures {
   #scan(): void {
     const { idleMs = PROXY_DEFAULTS.idleMs } = this.#options;
     for (const [link, { role }] of this.#links) {
-      if (this.#leaving.size >= MOST_LEAVING) return;
+      if (this.#leaving.size >= MAX_LEAVING) return;
       if (role !== 'primary' || this.#leaving.has(link) || this.#withoutPassword.has(link))
         continue;
       if (link instanceof SessionLink && link.isIdleFor(idleMs)) void this.#leave(link);

@@ -1,7 +1,7 @@
 /** Asks each member about many sessions at once, because a switchover moves them all together. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { InspectSessionsAnswer } from '@radondb/api/agent-protocol';
-import { MOST_INSPECTED_SESSIONS } from '@radondb/api/proxy';
+import { MAX_INSPECTED_SESSIONS } from '@radondb/api/proxy';
 import type { Termination } from './termination.ts';
 
 interface Batch {
@@ -16,7 +16,7 @@ export class Inspections {
 
   ask(termination: Termination, member: string, id: number): Promise<InspectSessionsAnswer> {
     const last = this.#newest.get(member);
-    if (last?.isSent === false && last.ids.length < MOST_INSPECTED_SESSIONS) {
+    if (last?.isSent === false && last.ids.length < MAX_INSPECTED_SESSIONS) {
       last.ids.push(id);
       return last.answer;
     }

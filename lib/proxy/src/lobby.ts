@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import { type Backend, isStandbyWrite, type ProxyKind, whyNoServer } from './backend.ts';
 import { ClientLogin } from './client-login.ts';
-import { DialGate } from './dial-limiter.ts';
+import { DialLimiter } from './dial-limiter.ts';
 import { HeldCommand } from './held-command.ts';
 import type { LoginPrimer } from './known-accounts.ts';
 import { Move } from './move.ts';
@@ -52,7 +52,7 @@ const IDLE_MOVES = 2;
 export class Lobby {
   readonly #options: ProxyOptions & Record<keyof typeof PROXY_DEFAULTS, number>;
   readonly #host: LobbyHost;
-  readonly #gate = new DialGate();
+  readonly #limiter = new DialLimiter();
   readonly #waiters = new Map<Socket, Waiter>();
   readonly #texts = new TextPool(STATEMENT_BYTES);
   readonly #moves = new MoveQueue(() =>
@@ -255,7 +255,7 @@ export class Lobby {
   #seekerOptions(client: Socket): Omit<TransferOptions<unknown>, 'enter' | 'arrived' | 'gaveUp'> {
     return {
       client,
-      gate: this.#gate,
+      limiter: this.#limiter,
       deadlineMs: this.#options.waitMs,
       choose: (tried) => this.#host.choose(client, tried, this.#options.kind),
       wanted: (backend) => this.#host.wanted(backend),

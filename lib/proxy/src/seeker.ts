@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import { RELAY_PORT } from '@radondb/api/proxy';
 import { type Backend, backendKey } from './backend.ts';
-import type { DialGate } from './dial-limiter.ts';
+import type { DialLimiter } from './dial-limiter.ts';
 import { ignoreErrors } from './protocol/wire.ts';
 
 /** Milliseconds before a server that refused is asked again. */
@@ -16,7 +16,7 @@ const CONNECT_MS = { primary: 5_000, replica: 1_000 } as const;
 
 export interface SeekerOptions {
   readonly client: Socket;
-  readonly gate: DialGate;
+  readonly limiter: DialLimiter;
   /** Milliseconds from now until the search fails. */
   readonly deadlineMs: number;
   /**
@@ -80,13 +80,13 @@ export class Seeker {
     this.#clearRetry();
     const backend = this.#options.choose(this.#tried);
     if (backend === null) return;
-    const { gate, found } = this.#options;
+    const { limiter, found } = this.#options;
     const key = backendKey(backend);
     const { host, from } = backend;
     const port = backend.isRelayed ? RELAY_PORT : backend.port;
     const timeoutMs = CONNECT_MS[backend.role];
     // Both callbacks come in a later turn.
-    const abandon = gate.dial(
+    const abandon = limiter.dial(
       { key, host, port, from, timeoutMs },
       {
         connected: (socket) => {

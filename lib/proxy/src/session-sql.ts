@@ -7,7 +7,7 @@
  */
 export const PROXIED = 'radondb_proxy';
 
-const MOST_USER_VARIABLES = 100;
+const MAX_USER_VARIABLES = 100;
 
 /**
  * The query's own locks on performance_schema prove that the server records locks. A user variable
@@ -22,7 +22,7 @@ export function inspectSessionsSql(ids: readonly number[]): string {
   ) AS BINARY) AS answer
   FROM performance_schema.threads t LEFT JOIN (
     SELECT THREAD_ID AS thread, 'UserVariable' AS kind,
-        IF(COUNT(*) > ${MOST_USER_VARIABLES}, NULL, JSON_ARRAYAGG(HEX(VARIABLE_NAME))) AS names
+        IF(COUNT(*) > ${MAX_USER_VARIABLES}, NULL, JSON_ARRAYAGG(HEX(VARIABLE_NAME))) AS names
       FROM performance_schema.user_variables_by_thread
       WHERE VARIABLE_NAME <> '${PROXIED}' GROUP BY THREAD_ID
     UNION ALL SELECT DISTINCT OWNER_THREAD_ID, 'Lock', NULL FROM performance_schema.metadata_locks

@@ -3,7 +3,7 @@ import type { Answer, Column } from './protocol/commands.ts';
 import { UnmovableError } from './protocol/obstacle.ts';
 
 /** The limit for the values of one session, which the proxy holds in memory during a move. */
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 const TYPES = { double: 5, integer: 8, decimal: 246 } as const;
 const DECIMAL_DIGITS = 65;
 /** The server shows no more decimal places than this, although a variable can have them. */
@@ -23,7 +23,7 @@ export function quotedVariables(encoded: readonly string[] | null | undefined): 
 export function userVariablesSql(names: readonly string[]): string {
   const fields = names.map((it) => `${it},ISNULL(${it}),CHARSET(${it}),COLLATION(${it})`);
   const bytes = names.map((it) => `COALESCE(LENGTH(${it}),0)`).join('+');
-  return `SELECT ${fields.join()} FROM DUAL WHERE ${bytes}<=${MOST_BYTES} LIMIT 1`;
+  return `SELECT ${fields.join()} FROM DUAL WHERE ${bytes}<=${MAX_BYTES} LIMIT 1`;
 }
 
 /** @param answer to `userVariablesSql(names)` @throws UnmovableError */

@@ -8,12 +8,12 @@ import { withDeadline } from './protocol/wire.ts';
 import { Seeker, type SeekerOptions } from './seeker.ts';
 
 const RETRY_MS = 10;
-const MOST_RETRY_MS = 500;
+const MAX_RETRY_MS = 500;
 /**
  * A server that is being closed also interrupts a login with these: bad handshake and network
  * errors.
  */
-const PASSING = [...TEMPORARY_ERRORS, 1043, 1158, 1159, 1160, 1161];
+const TRANSIENT_ERRORS = [...TEMPORARY_ERRORS, 1043, 1158, 1159, 1160, 1161];
 /** The server's certificate is not trusted, or the server refuses the client's version of TLS. */
 const TLS_MISMATCH = /CERT|UNABLE_TO_VERIFY|PROTOCOL_VERSION/;
 
@@ -23,7 +23,7 @@ export interface Connected {
 }
 
 export interface TransferOptions<Entered>
-  extends Pick<SeekerOptions, 'client' | 'gate' | 'deadlineMs' | 'choose' | 'wanted' | 'left'> {
+  extends Pick<SeekerOptions, 'client' | 'limiter' | 'deadlineMs' | 'choose' | 'wanted' | 'left'> {
   /** It must send none of the client's statements, because it may be repeated (P1). */
   enter(connected: Connected): Promise<Entered>;
   /** Exactly one of these and `left` is called, once, unless the transfer is disposed of. */
@@ -48,13 +48,13 @@ export class Transfer<Entered extends { readonly socket: Socket }> {
 
   /** Call it once. @param first a connection that is already open */
   start(first?: Connected): void {
-    const { client, gate, choose, wanted, left } = this.#options;
+    const { client, limiter, choose, wanted, left } = this.#options;
     if (first !== undefined && wanted(first.backend)) return void this.#enter(first);
     first?.socket.destroy();
     if (this.#hasEnded()) return;
     this.#seeker = new Seeker({
       client,
-      gate,
+      limiter,
       choose,
       wanted,
       left,
@@ -103,7 +103,7 @@ export class Transfer<Entered extends { readonly socket: Socket }> {
     socket.destroy();
     if (isFinal(outcome) || this.#remainingMs() <= this.#retryMs) return this.giveUp(this.#failure);
     setTimeout(() => this.start(), this.#retryMs);
-    this.#retryMs = Math.min(MOST_RETRY_MS, 1.5 * this.#retryMs);
+    this.#retryMs = Math.min(MAX_RETRY_MS, 1.5 * this.#retryMs);
   }
 
   /** The client may have left while nothing listened for that. */
@@ -124,7 +124,7 @@ export class Transfer<Entered extends { readonly socket: Socket }> {
 
 /** A password that was refused is not tried again, because that could lock the account. */
 function isFinal(failure: unknown): boolean {
-  if (failure instanceof Refusal) return !PASSING.includes(failure.errno);
+  if (failure instanceof Refusal) return !TRANSIENT_ERRORS.includes(failure.errno);
   const code = String((failure as NodeJS.ErrnoException).code);
   return failure instanceof UnmovableError || TLS_MISMATCH.test(code);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { DialGate } from '../src/dial-limiter.ts';
+import { DialLimiter } from '../src/dial-limiter.ts';
 import { aDeadTarget, aServer, until } from './fakes.ts';
 
 /** A server that greets when it is told to. */
@@ -27,7 +27,7 @@ async function aShyServer(t: TestContext) {
 }
 
 /** Begins this many dials; their sockets end with the test. */
-function dialMany(t: TestContext, gate: DialGate, count: number, target: { port: number }) {
+function dialMany(t: TestContext, limiter: DialLimiter, count: number, target: { port: number }) {
   const got: Socket[] = [];
   const failures: string[] = [];
   t.after(() => {
@@ -35,7 +35,7 @@ function dialMany(t: TestContext, gate: DialGate, count: number, target: { port:
   });
   const options = { key: 'one', host: '127.0.0.1', port: target.port, timeoutMs: 10_000 };
   const abandons = Array.from({ length: count }, () =>
-    gate.dial(options, {
+    limiter.dial(options, {
       connected(socket) {
         socket.on('error', () => {});
         socket.resume();
@@ -49,8 +49,8 @@ function dialMany(t: TestContext, gate: DialGate, count: number, target: { port:
 
 test('connections that await a greeting are limited, and all eventually connect', async (t) => {
   const shy = await aShyServer(t);
-  const gate = new DialGate({ limit: 8, greetingMs: 3_600_000 });
-  const { got } = dialMany(t, gate, 40, shy.target);
+  const limiter = new DialLimiter({ limit: 8, greetingMs: 3_600_000 });
+  const { got } = dialMany(t, limiter, 40, shy.target);
   for (let greeted = 0; greeted < 40; greeted++) {
     const due = Math.min(8, 40 - greeted);
     await until(`${due} have come`, () => shy.ungreeted.size >= due);
@@ -64,15 +64,15 @@ test('connections that await a greeting are limited, and all eventually connect'
 
 test('a missing greeting does not block other connections', async (t) => {
   const shy = await aShyServer(t);
-  const gate = new DialGate({ limit: 2, greetingMs: 1 });
-  const { got } = dialMany(t, gate, 10, shy.target);
+  const limiter = new DialLimiter({ limit: 2, greetingMs: 1 });
+  const { got } = dialMany(t, limiter, 10, shy.target);
   await until('all are connected', () => got.length === 10);
 });
 
 test('a canceled attempt frees its slot without calling back', async (t) => {
   const shy = await aShyServer(t);
-  const gate = new DialGate({ limit: 1, greetingMs: 3_600_000 });
-  const { got, failures, abandons } = dialMany(t, gate, 3, shy.target);
+  const limiter = new DialLimiter({ limit: 1, greetingMs: 3_600_000 });
+  const { got, failures, abandons } = dialMany(t, limiter, 3, shy.target);
   abandons[1]?.();
   abandons[0]?.();
   await until('the third is connected', () => got.length === 1);
@@ -80,8 +80,8 @@ test('a canceled attempt frees its slot without calling back', async (t) => {
 });
 
 test('a refused connection reports its error code and frees its slot', async (t) => {
-  const gate = new DialGate({ limit: 1, greetingMs: 3_600_000 });
-  const { failures } = dialMany(t, gate, 3, await aDeadTarget('demo-0'));
+  const limiter = new DialLimiter({ limit: 1, greetingMs: 3_600_000 });
+  const { failures } = dialMany(t, limiter, 3, await aDeadTarget('demo-0'));
   await until('all were told', () => failures.length === 3);
   assert.deepEqual(new Set(failures), new Set(['ECONNREFUSED']));
 });

@@ -4,13 +4,13 @@ import { isRecord } from '@radondb/api';
 import { DataRefusedError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import { parse, stringify } from 'yaml';
-import { type BoxLayout, clusterLayout } from '../data-folder/layout.ts';
+import { clusterLayout, type DataFolderLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { clusterFolders } from './cluster-folders.ts';
 import { readLocalState } from './local-state.ts';
 
 /** The names of the clusters that have a state file in this data folder. */
-export async function clusterNames(layout: BoxLayout): Promise<readonly string[]> {
+export async function clusterNames(layout: DataFolderLayout): Promise<readonly string[]> {
   const found: string[] = [];
   for (const { name, files } of await clusterFolders(layout))
     if ((await readLocalState(files.stateFile)) !== null) found.push(name);
@@ -22,7 +22,7 @@ export async function clusterNames(layout: BoxLayout): Promise<readonly string[]
  * @throws DataRefusedError if the saved copy is corrupt
  */
 export async function readAppliedSpec(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   name: string,
 ): Promise<MysqlCluster | null> {
   const { specFile } = clusterLayout(layout, name);
@@ -36,7 +36,10 @@ export async function readAppliedSpec(
   return value as MysqlCluster;
 }
 
-export async function saveAppliedSpec(layout: BoxLayout, cluster: MysqlCluster): Promise<void> {
+export async function saveAppliedSpec(
+  layout: DataFolderLayout,
+  cluster: MysqlCluster,
+): Promise<void> {
   const { root, specFile } = clusterLayout(layout, cluster.metadata.name);
   await mkdir(root, { recursive: true, mode: 0o700 });
   await writeFileAtomic(specFile, stringify(cluster));
@@ -46,6 +49,6 @@ export async function saveAppliedSpec(layout: BoxLayout, cluster: MysqlCluster):
  * Removes the saved manifest of a deleted cluster, but not its data. The same manifest then
  * recreates the cluster, and another manifest need not include it.
  */
-export async function forgetAppliedSpec(layout: BoxLayout, name: string): Promise<void> {
+export async function forgetAppliedSpec(layout: DataFolderLayout, name: string): Promise<void> {
   await rm(clusterLayout(layout, name).specFile, { force: true });
 }

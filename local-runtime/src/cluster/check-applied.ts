@@ -6,7 +6,7 @@ import {
   validateMysqlClusterUpdate,
 } from '@radondb/api';
 import { SpecRefusedError } from '@radondb/runtime/command';
-import { type BoxLayout, clusterLayout } from '../data-folder/layout.ts';
+import { clusterLayout, type DataFolderLayout } from '../data-folder/layout.ts';
 import { readAppliedSpec } from './applied.ts';
 import { clusterFolders } from './cluster-folders.ts';
 import { readLocalState } from './local-state.ts';
@@ -27,7 +27,7 @@ export interface Applied {
  * @throws SpecRefusedError that lists the conflicts with the existing clusters
  */
 export async function checkApplied(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   clusters: readonly MysqlCluster[],
 ): Promise<Applied> {
   const names = new Set(clusters.map((it) => it.metadata.name));

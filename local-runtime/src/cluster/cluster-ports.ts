@@ -1,4 +1,4 @@
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { type NamedPort, requireFreePorts } from '../ports/require-free.ts';
 import { clusterFolders } from './cluster-folders.ts';
 import { type LocalState, readLocalState } from './local-state.ts';
@@ -14,7 +14,7 @@ export function namedPorts(cluster: string, { ports }: LocalState): readonly Nam
 }
 
 /** @throws PortInUseError that lists the clusters' saved ports that another process uses */
-export async function requireKeptPorts(layout: BoxLayout): Promise<void> {
+export async function requireKeptPorts(layout: DataFolderLayout): Promise<void> {
   const all: NamedPort[] = [];
   for (const { name, files } of await clusterFolders(layout)) {
     const state = await readLocalState(files.stateFile);
@@ -24,7 +24,7 @@ export async function requireKeptPorts(layout: BoxLayout): Promise<void> {
 }
 
 /** The ports that are assigned to the clusters of this data folder, running or not. */
-export async function pickedPorts(layout: BoxLayout): Promise<ReadonlySet<number>> {
+export async function pickedPorts(layout: DataFolderLayout): Promise<ReadonlySet<number>> {
   const ports = new Set<number>();
   for (const { name, files } of await clusterFolders(layout)) {
     const state = await readLocalState(files.stateFile);

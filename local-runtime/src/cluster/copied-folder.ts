@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { isNotFound, type KubeClient, unless } from '@radondb/kube';
 import { JOBS, PODS, SERVICES, STATEFUL_SETS } from '@radondb/kube/resources';
 import { originalOf, readIdentity, writeIdentity } from '../data-folder/identity.ts';
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { pickClusterPorts } from '../ports/port-plan.ts';
 import { clusterFolders } from './cluster-folders.ts';
 import { pickedPorts } from './cluster-ports.ts';
@@ -18,7 +18,7 @@ import { readLocalState, writeLocalState } from './local-state.ts';
  * To be called before the API starts. After a crash, it starts over.
  * @returns the path of the original, or null if the folder is not a new copy
  */
-export async function leaveOriginalFolder(layout: BoxLayout): Promise<string | null> {
+export async function leaveOriginalFolder(layout: DataFolderLayout): Promise<string | null> {
   const original = await originalOf(layout.root);
   if (original !== null) {
     const ofOriginal = await pickedPorts(layout);
@@ -40,7 +40,7 @@ export async function leaveOriginalFolder(layout: BoxLayout): Promise<string | n
 
 /** To be called before any pod runs. The controller creates these objects again. */
 export async function dropCopiedWorkloads(
-  { root }: BoxLayout,
+  { root }: DataFolderLayout,
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<void> {

@@ -19,7 +19,7 @@ import { type KubeClient, type KubeObject, keyOf, nameOfKey, Reflector } from '@
 import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { messageOf, Turn } from '@radondb/runtime';
 import type { Logger } from 'pino';
-import { type BoxLayout, type ClusterLayout, clusterLayout } from '../data-folder/layout.ts';
+import { type ClusterLayout, clusterLayout, type DataFolderLayout } from '../data-folder/layout.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import { pickBinlogPort, pickClusterPorts, withMemberPorts } from '../ports/port-plan.ts';
 import { forgetAppliedSpec } from './applied.ts';
@@ -33,7 +33,7 @@ const RETRY_MS = 1_000;
 
 export interface LocalClustersOptions {
   readonly client: KubeClient;
-  readonly layout: BoxLayout;
+  readonly layout: DataFolderLayout;
   readonly log: Logger;
   /** Address of a pod. */
   readonly addressOf: (pod: { readonly namespace: string; readonly name: string }) => string;

@@ -10,7 +10,7 @@ import type { Target } from './apply-target.ts';
 import { storedClusters } from './stored-clusters.ts';
 
 /**
- * @param available the series that the box is known to have
+ * @param available the series that the local runtime is known to have
  * @throws SpecRefusedError if another one can be neither found nor downloaded
  */
 export async function requireSeries(

@@ -5,14 +5,14 @@ import {
   PeerUnreachableError,
 } from '@radondb/agent-client';
 import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
-import { BoxFailedError, NotFoundError } from '@radondb/runtime/command';
+import { NotFoundError, RuntimeFailedError } from '@radondb/runtime/command';
 
 const MAX_ATTEMPTS = 6;
 
 /**
  * Sends a switchover request to the raft leader, following NOT_LEADER redirects.
  * @param preferred the last known leader, which is tried first
- * @throws NotFoundError for an unknown target, or BoxFailedError with the agent's message
+ * @throws NotFoundError for an unknown target, or RuntimeFailedError with the agent's message
  */
 export async function orderSwitchover(
   client: Pick<PeerClient, 'switchover'>,
@@ -25,7 +25,7 @@ export async function orderSwitchover(
     throw new NotFoundError(`There is no member ${order.to}: it must be one of ${names}`);
   }
   const queue = [...peers].sort((a, b) => rank(a, preferred) - rank(b, preferred));
-  let last: Error = new BoxFailedError('No member is reachable');
+  let last: Error = new RuntimeFailedError('No member is reachable');
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const peer = queue.shift();
     if (peer === undefined) break;
@@ -39,26 +39,27 @@ export async function orderSwitchover(
       } else if (error instanceof PeerUnreachableError && error.refused) {
         last = error;
       } else {
-        throw toBoxError(error);
+        throw toCommandError(error);
       }
     }
   }
-  throw toBoxError(last);
+  throw toCommandError(last);
 }
 
 function rank(peer: PeerEndpoint, preferred: string | null): number {
   return peer.name === preferred ? 0 : 1;
 }
 
-function toBoxError(error: unknown): unknown {
+function toCommandError(error: unknown): unknown {
   if (error instanceof PeerRefusedError) {
-    if (error.code === 'TIMEOUT') return new BoxFailedError(error.explanation, { cause: error });
+    if (error.code === 'TIMEOUT')
+      return new RuntimeFailedError(error.explanation, { cause: error });
     const extraDetails = error.details.filter((it) => !error.message.includes(it));
     const details = extraDetails.length === 0 ? '' : ` (${extraDetails.join('; ')})`;
-    return new BoxFailedError(`${error.message}${details}`, { cause: error });
+    return new RuntimeFailedError(`${error.message}${details}`, { cause: error });
   }
   if (error instanceof PeerUnreachableError) {
-    return new BoxFailedError(error.message, { cause: error });
+    return new RuntimeFailedError(error.message, { cause: error });
   }
   return error;
 }

@@ -1,10 +1,10 @@
 import { type MysqlCluster, validateMysqlClusterUpdate } from '@radondb/api';
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { readAppliedSpec } from './applied.ts';
 
 /** The admission warnings that kubectl would print for a manifest's MySQL version changes. */
 export async function upgradeWarnings(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   clusters: readonly MysqlCluster[],
 ): Promise<readonly string[]> {
   const texts: string[] = [];

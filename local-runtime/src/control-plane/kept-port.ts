@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isRecord } from '@radondb/api';
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { isFreePort, takeFreePort } from '../ports/free-port.ts';
@@ -11,7 +11,7 @@ const FIRST_PORT = 13_443;
  * Returns the previous port of the API server, so that existing kubeconfigs keep working. Picks
  * another port if it is in use.
  */
-export async function keptApiPort(layout: BoxLayout): Promise<number> {
+export async function keptApiPort(layout: DataFolderLayout): Promise<number> {
   const value = await readJson(fileOf(layout)).catch(() => null);
   const kept = isRecord(value) && typeof value['port'] === 'number' ? value['port'] : null;
   if (kept !== null && (await isFreePort(kept))) return kept;
@@ -19,13 +19,13 @@ export async function keptApiPort(layout: BoxLayout): Promise<number> {
 }
 
 export async function saveApiPort(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   { url }: { readonly url: string },
 ): Promise<void> {
   const port = Number(new URL(url).port);
   await writeFileAtomic(fileOf(layout), `${JSON.stringify({ port })}\n`);
 }
 
-function fileOf(layout: BoxLayout): string {
+function fileOf(layout: DataFolderLayout): string {
   return join(layout.api, 'port.json');
 }

@@ -6,7 +6,7 @@
 import { parseArgs } from 'node:util';
 import { aborted, codeOf, messageOf } from '@radondb/runtime';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';
-import { createBoxLog } from '../log.ts';
+import { createRuntimeLog } from '../log.ts';
 import { type ControlPlane, startControlPlane } from './start.ts';
 
 const { values } = parseArgs({
@@ -31,7 +31,7 @@ if (
   );
   process.exit(64);
 }
-const logger = createBoxLog(logFile, { sync: true });
+const logger = createRuntimeLog(logFile, { sync: true });
 const stop = new AbortController();
 const ended = aborted(stop.signal);
 for (const name of ['SIGTERM', 'SIGINT'] as const)

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { BoxFailedError, PortInUseError } from '@radondb/runtime/command';
+import { PortInUseError, RuntimeFailedError } from '@radondb/runtime/command';
 import type { Logger } from 'pino';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';
 import { createBackoff } from '../kubelet/backoff.ts';
@@ -62,7 +62,7 @@ export class ControlPlaneProcess {
 
   /**
    * Resolves when the API server is ready.
-   * @throws BoxFailedError with the startup error of the process
+   * @throws RuntimeFailedError with the startup error of the process
    */
   static async start(
     options: ControlPlaneProcessOptions,
@@ -181,7 +181,9 @@ async function waitForStartup(child: ChildProcess): Promise<ApiAddress> {
   return await new Promise<ApiAddress>((resolve, reject) => {
     const timer = setTimeout(
       () =>
-        reject(new BoxFailedError(`The Kubernetes API did not start within ${READY_WITHIN_MS} ms`)),
+        reject(
+          new RuntimeFailedError(`The Kubernetes API did not start within ${READY_WITHIN_MS} ms`),
+        ),
       READY_WITHIN_MS,
     );
     const done = (): void => clearTimeout(timer);
@@ -189,7 +191,7 @@ async function waitForStartup(child: ChildProcess): Promise<ApiAddress> {
       done();
       if (report.type === 'ready') resolve(report);
       else if (report.code === 'EADDRINUSE') reject(new PortInUseError(report.message));
-      else reject(new BoxFailedError(`The Kubernetes API failed to start: ${report.message}`));
+      else reject(new RuntimeFailedError(`The Kubernetes API failed to start: ${report.message}`));
     });
     child.once('error', (error) => {
       done();
@@ -197,7 +199,7 @@ async function waitForStartup(child: ChildProcess): Promise<ApiAddress> {
     });
     child.once('exit', (code, signal) => {
       done();
-      reject(new BoxFailedError(`The Kubernetes API exited (${signal ?? code}): see its log`));
+      reject(new RuntimeFailedError(`The Kubernetes API exited (${signal ?? code}): see its log`));
     });
   });
 }

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { isRecord } from '@radondb/api';
 import { originalOf } from '../data-folder/identity.ts';
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
@@ -16,19 +16,19 @@ export type ControlAddress =
 
 const LONGEST_SOCKET_PATH = 100;
 
-export function mayUseSocket(layout: BoxLayout): boolean {
+export function mayUseSocket(layout: DataFolderLayout): boolean {
   return Buffer.byteLength(layout.controlSocket) <= LONGEST_SOCKET_PATH;
 }
 
 export async function writeControlAddress(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   address: ControlAddress,
 ): Promise<void> {
   await writeFileAtomic(layout.controlFile, `${JSON.stringify(address)}\n`, { mode: 0o600 });
 }
 
 /** @returns null if the address file is missing, invalid, or copied from another folder */
-export async function readControlAddress(layout: BoxLayout): Promise<ControlAddress | null> {
+export async function readControlAddress(layout: DataFolderLayout): Promise<ControlAddress | null> {
   const value = await readJson(layout.controlFile).catch(() => null);
   if (!isRecord(value) || (await originalOf(layout.root)) !== null) return null;
   const { kind, path, port, token } = value;
@@ -39,7 +39,7 @@ export async function readControlAddress(layout: BoxLayout): Promise<ControlAddr
   return null;
 }
 
-export async function removeControlAddress(layout: BoxLayout): Promise<void> {
+export async function removeControlAddress(layout: DataFolderLayout): Promise<void> {
   await rm(layout.controlFile, { force: true });
   await rm(layout.controlSocket, { force: true });
 }

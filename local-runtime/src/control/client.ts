@@ -9,20 +9,22 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { codeOf, timeoutSignal } from '@radondb/runtime';
-import { BoxFailedError, LOOPBACK, NotFoundError } from '@radondb/runtime/command';
+import { LOOPBACK, NotFoundError, RuntimeFailedError } from '@radondb/runtime/command';
 import { responseOf } from '@radondb/runtime/http';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { type ControlAddress, readControlAddress } from './address.ts';
-import type { BoxInfo } from './server.ts';
+import type { RuntimeInfo } from './server.ts';
 
-/** The command line's client for the control API of the local runtime (the box). */
-export interface BoxClient {
-  info(): Promise<BoxInfo>;
+/** The command line's client for the control API of the local runtime. */
+export interface RuntimeClient {
+  info(): Promise<RuntimeInfo>;
   clusters(): Promise<readonly MysqlCluster[]>;
   /** The clusters with additional details for display. */
   views(): Promise<readonly ClusterView[]>;
-  /** @throws BoxFailedError with the agent's message, or NotFoundError for an unknown cluster */
+  /**
+   * @throws RuntimeFailedError with the agent's message, or NotFoundError for an unknown cluster
+   */
   switchover(cluster: string, order: SwitchoverRequest): Promise<SwitchoverAnswer>;
   down(): Promise<void>;
 }
@@ -30,10 +32,10 @@ export interface BoxClient {
 const ANSWER_WITHIN_MS = 5_000;
 
 /** @returns null if the local runtime of this data folder is not running */
-export async function connectBox(layout: BoxLayout): Promise<BoxClient | null> {
+export async function connectRuntime(layout: DataFolderLayout): Promise<RuntimeClient | null> {
   const address = await readControlAddress(layout);
   if (address === null) return null;
-  const client = boxClient(address);
+  const client = runtimeClient(address);
   try {
     await client.info();
     return client;
@@ -44,12 +46,12 @@ export async function connectBox(layout: BoxLayout): Promise<BoxClient | null> {
   }
 }
 
-function boxClient(address: ControlAddress): BoxClient {
+function runtimeClient(address: ControlAddress): RuntimeClient {
   const ask = (method: string, path: string, options?: AskOptions): Promise<unknown> =>
     send(address, method, path, options ?? {});
   return {
     // Unlike an agent, the server has the same version, so its responses are not validated.
-    info: async () => (await ask('GET', '/v1/info')) as BoxInfo,
+    info: async () => (await ask('GET', '/v1/info')) as RuntimeInfo,
     clusters: async () => {
       const answer = await ask('GET', '/v1/clusters');
       return isRecord(answer) ? (answer['items'] as readonly MysqlCluster[]) : [];
@@ -94,14 +96,17 @@ async function send(
   const response = await responseOf(outgoing, options.body && JSON.stringify(options.body)).catch(
     (cause: unknown) => {
       if (!signal.aborted) throw cause;
-      throw new BoxFailedError(`The local runtime did not answer within ${withinMs / 1_000} s`, {
-        cause,
-      });
+      throw new RuntimeFailedError(
+        `The local runtime did not answer within ${withinMs / 1_000} s`,
+        {
+          cause,
+        },
+      );
     },
   );
   const value = await json(response);
   const status = response.statusCode ?? 0;
   if (status >= 200 && status < 300) return value;
   const { code, message } = parseApiError(value);
-  throw code === 'not-found' ? new NotFoundError(message) : new BoxFailedError(message);
+  throw code === 'not-found' ? new NotFoundError(message) : new RuntimeFailedError(message);
 }

@@ -13,7 +13,7 @@ import { CommandError, LOOPBACK, NotFoundError } from '@radondb/runtime/command'
 import { listen } from '@radondb/runtime/http';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import {
   type ControlAddress,
   mayUseSocket,
@@ -21,8 +21,8 @@ import {
   writeControlAddress,
 } from './address.ts';
 
-/** The state of the local runtime (the box). */
-export interface BoxInfo {
+/** The state of the local runtime. */
+export interface RuntimeInfo {
   readonly pid: number;
   readonly phase: 'starting' | 'running' | 'stopping';
   /** The URL of the status page, or null until it is served. */
@@ -31,8 +31,8 @@ export interface BoxInfo {
 }
 
 /** The operations behind the control API. */
-export interface BoxControl {
-  info(): BoxInfo;
+export interface RuntimeControl {
+  info(): RuntimeInfo;
   clusters(): readonly MysqlCluster[];
   views(): readonly ClusterView[];
   /** Resolves when `clusters` and `views` are up to date. */
@@ -48,7 +48,10 @@ export interface ControlServer {
 }
 
 /** Serves the control API and writes its address to the data folder, for the owner only. */
-export async function serveControl(layout: BoxLayout, control: BoxControl): Promise<ControlServer> {
+export async function serveControl(
+  layout: DataFolderLayout,
+  control: RuntimeControl,
+): Promise<ControlServer> {
   const token = randomBytes(32).toString('hex');
   const useSocket = mayUseSocket(layout);
   const app = controlApp(control, useSocket ? null : token);
@@ -65,7 +68,7 @@ export async function serveControl(layout: BoxLayout, control: BoxControl): Prom
   };
 }
 
-export function controlApp(control: BoxControl, token: string | null): Express {
+export function controlApp(control: RuntimeControl, token: string | null): Express {
   const app = express();
   app.disable('x-powered-by');
   if (token !== null) app.use(requireToken(token));

@@ -8,12 +8,12 @@ import { isRecord } from '@radondb/api';
 import { DataRefusedError } from '@radondb/runtime/command';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
-import type { BoxLayout } from './layout.ts';
+import type { DataFolderLayout } from './layout.ts';
 
 export type ApiKind = 'own' | 'kube';
 
 /** @throws DataRefusedError if the folder was created with the other API server */
-export async function takeApiKind(layout: BoxLayout, wanted: ApiKind): Promise<void> {
+export async function takeApiKind(layout: DataFolderLayout, wanted: ApiKind): Promise<void> {
   const file = join(layout.api, 'kind.json');
   const value = await readJson(file);
   const detected = existsSync(join(layout.api, 'objects')) ? 'own' : wanted;

@@ -2,10 +2,10 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 
 /** The paths in a data folder. */
-export interface BoxLayout {
+export interface DataFolderLayout {
   readonly root: string;
   /** Marks the folder as a data folder and holds its format version. */
-  readonly boxFile: string;
+  readonly formatFile: string;
   /** Identifies the process that is using the folder. */
   readonly lockFile: string;
   /** Bundled programs. */
@@ -23,7 +23,7 @@ export interface BoxLayout {
   readonly backups: string;
   readonly logs: string;
   /** The log of the local runtime, and its output when it is detached. */
-  readonly boxLog: string;
+  readonly runtimeLog: string;
   readonly controlPlaneLog: string;
   /** Holds the ControlAddress of the local runtime. */
   readonly controlFile: string;
@@ -62,11 +62,11 @@ export function defaultDataFolder(env: NodeJS.ProcessEnv): string {
   return join(base, 'radondb-mysql');
 }
 
-export function boxLayout(dataFolder: string): BoxLayout {
+export function dataFolderLayout(dataFolder: string): DataFolderLayout {
   const root = resolve(dataFolder);
   return {
     root,
-    boxFile: join(root, 'box.json'),
+    formatFile: join(root, 'box.json'),
     lockFile: join(root, 'lock'),
     programs: join(root, 'programs'),
     api: join(root, 'api'),
@@ -76,15 +76,15 @@ export function boxLayout(dataFolder: string): BoxLayout {
     clusters: join(root, 'clusters'),
     backups: join(root, 'backups'),
     logs: join(root, 'logs'),
-    boxLog: join(root, 'logs/box.log'),
+    runtimeLog: join(root, 'logs/box.log'),
     controlPlaneLog: join(root, 'logs/control-plane.log'),
     controlFile: join(root, 'control.json'),
     controlSocket: join(root, 'control.sock'),
   };
 }
 
-export function clusterLayout(box: BoxLayout, cluster: string): ClusterLayout {
-  const root = join(box.clusters, cluster);
+export function clusterLayout(folder: DataFolderLayout, cluster: string): ClusterLayout {
+  const root = join(folder.clusters, cluster);
   return {
     root,
     specFile: join(root, 'cluster.yaml'),

@@ -10,7 +10,7 @@ import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { bootId, isAlive, type ProcessIdentity, startTimeOf } from '../processes/proc.ts';
 import { originalOf } from './identity.ts';
-import { type BoxLayout, boxLayout } from './layout.ts';
+import { type DataFolderLayout, dataFolderLayout } from './layout.ts';
 
 /** The process that holds the lock of a data folder. */
 export interface LockHolder extends ProcessIdentity {
@@ -28,7 +28,7 @@ export interface Lock {
  * Locks the data folder for this process. A stale lock is replaced.
  * @throws HeldError if a running process holds the lock
  */
-export async function takeLock(layout: BoxLayout, command: string): Promise<Lock> {
+export async function takeLock(layout: DataFolderLayout, command: string): Promise<Lock> {
   const guard = await takeGuard(layout);
   try {
     const holder = await findHolder(layout);
@@ -54,23 +54,24 @@ export async function takeLock(layout: BoxLayout, command: string): Promise<Lock
 }
 
 /** The holder of the lock, or null if there is no lock or its process has exited. */
-export async function findHolder(layout: BoxLayout): Promise<LockHolder | null> {
+export async function findHolder(layout: DataFolderLayout): Promise<LockHolder | null> {
   const holder = await readHolder(layout);
   if (holder === null || holder.bootId !== (await bootId())) return null;
   // A copy of a running folder has the lock file of the original.
   const original = await originalOf(layout.root);
-  if (original !== null && (await readHolder(boxLayout(original)))?.pid === holder.pid) return null;
+  if (original !== null && (await readHolder(dataFolderLayout(original)))?.pid === holder.pid)
+    return null;
   return (await isAlive(holder)) ? holder : null;
 }
 
-export function heldMessage(layout: BoxLayout, holder: LockHolder): string {
+export function heldMessage(layout: DataFolderLayout, holder: LockHolder): string {
   return (
     `${layout.root} is held by process ${holder.pid} since ${holder.since} (${holder.command}). ` +
     `Stop it with: ${commandName()} down --data ${layout.root}`
   );
 }
 
-async function readHolder(layout: BoxLayout): Promise<LockHolder | null> {
+async function readHolder(layout: DataFolderLayout): Promise<LockHolder | null> {
   const value = await readJson(layout.lockFile).catch(() => null);
   if (!isRecord(value)) return null;
   const { pid, startTime, bootId: boot, since, command } = value;
@@ -83,7 +84,7 @@ async function readHolder(layout: BoxLayout): Promise<LockHolder | null> {
  * Takes a mutex for checking and replacing the lock file. The mutex is an abstract Unix socket:
  * only one process can bind its name, and the kernel releases it even after a crash.
  */
-async function takeGuard(layout: BoxLayout): Promise<Server> {
+async function takeGuard(layout: DataFolderLayout): Promise<Server> {
   const name = createHash('sha256').update(layout.root).digest('hex').slice(0, 32);
   const deadline = performance.now() + 5_000;
   for (;;) {

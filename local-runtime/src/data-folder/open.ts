@@ -6,7 +6,7 @@ import { codeOf, messageOf } from '@radondb/runtime';
 import { DataRefusedError, MachineError } from '@radondb/runtime/command';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
-import { type BoxLayout, boxLayout } from './layout.ts';
+import { type DataFolderLayout, dataFolderLayout } from './layout.ts';
 
 /** Increment this when the previous version cannot read the new folder. */
 export const DATA_FORMAT = 2;
@@ -16,13 +16,13 @@ export const DATA_FORMAT = 2;
  * @throws DataRefusedError if it has unrelated files or an unsupported format
  * @throws MachineError if it is not writable
  */
-export async function openDataFolder(path: string): Promise<BoxLayout> {
-  const layout = boxLayout(path);
+export async function openDataFolder(path: string): Promise<DataFolderLayout> {
+  const layout = dataFolderLayout(path);
   try {
     await makeFolder(layout.root);
     if (!(await isOurs(layout))) {
       const content = `${JSON.stringify({ product: 'radondb-box', format: DATA_FORMAT })}\n`;
-      await writeFileAtomic(layout.boxFile, content);
+      await writeFileAtomic(layout.formatFile, content);
     }
     for (const folder of [layout.clusters, layout.logs]) await mkdir(folder, { recursive: true });
     for (const folder of [layout.api, layout.node, layout.programs])
@@ -51,8 +51,8 @@ async function makeFolder(path: string): Promise<void> {
 
 /** @throws DataRefusedError if box.json is invalid or has an unsupported format */
 export async function isDataFolder(path: string): Promise<boolean> {
-  const layout = boxLayout(path);
-  const content = await readJson(layout.boxFile).catch((error: unknown) => {
+  const layout = dataFolderLayout(path);
+  const content = await readJson(layout.formatFile).catch((error: unknown) => {
     throw folderError(layout.root, error);
   });
   if (content === null) return false;
@@ -60,7 +60,7 @@ export async function isDataFolder(path: string): Promise<boolean> {
   return true;
 }
 
-async function isOurs(layout: BoxLayout): Promise<boolean> {
+async function isOurs(layout: DataFolderLayout): Promise<boolean> {
   if (await isDataFolder(layout.root)) return true;
   const others = (await readdir(layout.root)).filter((name) => !name.endsWith('.tmp'));
   if (others.length === 0) return false;
@@ -70,11 +70,11 @@ async function isOurs(layout: BoxLayout): Promise<boolean> {
   );
 }
 
-function checkFormat(layout: BoxLayout, content: unknown): void {
+function checkFormat(layout: DataFolderLayout, content: unknown): void {
   const format = isRecord(content) ? content['format'] : undefined;
   if (!isRecord(content) || content['product'] !== 'radondb-box' || typeof format !== 'number') {
     throw new DataRefusedError(
-      `${layout.boxFile} was not written by radondb: choose another --data folder`,
+      `${layout.formatFile} was not written by radondb: choose another --data folder`,
     );
   }
   if (format > DATA_FORMAT) {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isRecord } from '@radondb/api';
 import { codeOf } from '@radondb/runtime';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { BoxLayout } from '../data-folder/layout.ts';
+import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { takeFreePort } from '../ports/free-port.ts';
@@ -16,7 +16,7 @@ const FIRST_PORT = 13_380;
  * use, another one is picked without an error.
  */
 export async function serveKeptPage(
-  layout: BoxLayout,
+  layout: DataFolderLayout,
   views: () => readonly ClusterView[],
   source?: PageSource,
 ): Promise<StatusPage> {

@@ -1,7 +1,7 @@
 /**
  * Removes the folder of a deleted claim, like a volume with the reclaim policy Delete. A finalizer
- * keeps the claim until then, so the removal survives a restart of the box. A claim that is merely
- * absent, for example because the API's objects were lost, removes nothing.
+ * keeps the claim until then, so the removal survives a restart of the local runtime. A claim that
+ * is merely absent, for example because the API's objects were lost, removes nothing.
  */
 import { existsSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';

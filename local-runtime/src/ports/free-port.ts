@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { BoxFailedError, LOOPBACK } from '@radondb/runtime/command';
+import { LOOPBACK, RuntimeFailedError } from '@radondb/runtime/command';
 import { listen } from '@radondb/runtime/http';
 
 /** The local runtime listens only on loopback. */
@@ -18,7 +18,7 @@ export async function isFreePort(port: number, host = LOOPBACK): Promise<boolean
 
 /**
  * Returns the first free port at or above `from` that is not in `taken`, and adds it to `taken`.
- * @throws BoxFailedError if there is none
+ * @throws RuntimeFailedError if there is none
  */
 export async function takeFreePort(from: number, taken: Set<number>): Promise<number> {
   for (let port = from; port <= 65_535; port += 1) {
@@ -26,5 +26,5 @@ export async function takeFreePort(from: number, taken: Set<number>): Promise<nu
     taken.add(port);
     return port;
   }
-  throw new BoxFailedError(`There is no free port on ${LOOPBACK} from ${from} up`);
+  throw new RuntimeFailedError(`There is no free port on ${LOOPBACK} from ${from} up`);
 }

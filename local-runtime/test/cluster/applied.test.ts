@@ -4,7 +4,11 @@ import type { MysqlCluster } from '@radondb/api';
 import { saveAppliedSpec } from '../../src/cluster/applied.ts';
 import { checkApplied } from '../../src/cluster/check-applied.ts';
 import { newLocalState, writeLocalState } from '../../src/cluster/local-state.ts';
-import { type BoxLayout, boxLayout, clusterLayout } from '../../src/data-folder/layout.ts';
+import {
+  clusterLayout,
+  type DataFolderLayout,
+  dataFolderLayout,
+} from '../../src/data-folder/layout.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 function demo(replicas: number): MysqlCluster {
@@ -17,8 +21,8 @@ function demo(replicas: number): MysqlCluster {
 }
 
 /** A cluster that was created from a manifest with three members, and then scaled to five. */
-async function scaled(t: TestContext): Promise<BoxLayout> {
-  const layout = boxLayout(temporaryFolder(t));
+async function scaled(t: TestContext): Promise<DataFolderLayout> {
+  const layout = dataFolderLayout(temporaryFolder(t));
   await saveAppliedSpec(layout, demo(3));
   const members = [0, 1, 2, 3, 4].map((i) => `demo-${i}`);
   const ports = {

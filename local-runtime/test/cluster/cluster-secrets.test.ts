@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { test } from 'node:test';
 import { saveClusterSecrets } from '../../src/cluster/cluster-secrets.ts';
-import { boxLayout, clusterLayout } from '../../src/data-folder/layout.ts';
+import { clusterLayout, dataFolderLayout } from '../../src/data-folder/layout.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const secrets = {
@@ -14,7 +14,7 @@ const secrets = {
 };
 
 test('only the files that have changed or are missing are written again', async (t) => {
-  const files = clusterLayout(boxLayout(temporaryFolder(t)), 'demo');
+  const files = clusterLayout(dataFolderLayout(temporaryFolder(t)), 'demo');
   const tls = await saveClusterSecrets(files, secrets, 3306);
   const paths = [...Object.values(tls), files.caFile, files.clientFile, files.credentialsFile];
   for (const path of paths) utimesSync(path, 0, 0);

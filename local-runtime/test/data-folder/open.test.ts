@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { DataRefusedError, MachineError } from '../../../lib/runtime/src/command/errors.ts';
-import { boxLayout, defaultDataFolder } from '../../src/data-folder/layout.ts';
+import { dataFolderLayout, defaultDataFolder } from '../../src/data-folder/layout.ts';
 import { folderError, isDataFolder, openDataFolder } from '../../src/data-folder/open.ts';
 import { requireSpace } from '../../src/data-folder/space.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -11,10 +11,10 @@ import { temporaryFolder } from '../temporary-folder.ts';
 test('an empty or missing folder becomes a data folder, and stays one', async (t) => {
   const root = join(temporaryFolder(t), 'a/b');
   const layout = await openDataFolder(root);
-  const before = readFileSync(layout.boxFile, 'utf8');
+  const before = readFileSync(layout.formatFile, 'utf8');
   assert.equal(JSON.parse(before).format, 2);
   await openDataFolder(root);
-  assert.equal(readFileSync(layout.boxFile, 'utf8'), before);
+  assert.equal(readFileSync(layout.formatFile, 'utf8'), before);
   assert.equal(await isDataFolder(root), true);
 });
 
@@ -26,12 +26,12 @@ test('a folder with unrelated files is rejected and not changed', async (t) => {
     assert.match(error.message, /thesis\.txt.*--data/);
     return true;
   });
-  assert.equal(existsSync(boxLayout(root).boxFile), false);
+  assert.equal(existsSync(dataFolderLayout(root).formatFile), false);
 });
 
 test('a folder of a newer version is refused', async (t) => {
   const root = temporaryFolder(t);
-  writeFileSync(boxLayout(root).boxFile, '{"product":"radondb-box","format":3}');
+  writeFileSync(dataFolderLayout(root).formatFile, '{"product":"radondb-box","format":3}');
   await assert.rejects(openDataFolder(root), /newer version \(format 3, this one knows 2\)/);
 });
 

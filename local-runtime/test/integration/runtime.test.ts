@@ -10,22 +10,22 @@ import { createKubeClient, createTransport, type KubeClient } from '@radondb/kub
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '@radondb/kube/resources';
 import {
-  BoxFailedError,
   HeldError,
   NotFoundError,
   PortInUseError,
+  RuntimeFailedError,
   SpecRefusedError,
 } from '../../../lib/runtime/src/command/errors.ts';
 import { eventually } from '../../../test/support/wait.ts';
-import { type Box, startBox } from '../../src/runtime.ts';
 import { saveAppliedSpec } from '../../src/cluster/applied.ts';
 import { applyToRunning } from '../../src/cluster/apply-file.ts';
 import { checkApplied } from '../../src/cluster/check-applied.ts';
 import { readLocalState } from '../../src/cluster/local-state.ts';
-import { connectBox } from '../../src/control/client.ts';
-import { boxLayout, clusterLayout, memberLayout } from '../../src/data-folder/layout.ts';
+import { connectRuntime } from '../../src/control/client.ts';
+import { clusterLayout, dataFolderLayout, memberLayout } from '../../src/data-folder/layout.ts';
 import { openDataFolder } from '../../src/data-folder/open.ts';
 import { findOrphans } from '../../src/processes/orphans.ts';
+import { type LocalRuntime, startRuntime } from '../../src/runtime.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const FAKE_AGENT = fileURLToPath(new URL('../fake-agent.ts', import.meta.url));
@@ -37,15 +37,15 @@ const aCluster = (name = 'demo', replicas = 3): MysqlCluster => ({
   spec: { replicas },
 });
 
-/** A box whose agents are fakes and whose mysqld is only asked for its version. */
+/** A local runtime whose agents are fakes and whose mysqld is only asked for its version. */
 async function start(
   t: TestContext,
   root: string,
   clusters = [aCluster()],
   onlyIfEmpty = false,
   { version = '9.7.4', env = process.env } = {},
-): Promise<Box> {
-  const box = await startBox({
+): Promise<LocalRuntime> {
+  const runtime = await startRuntime({
     dataFolder: root,
     clusters,
     onlyIfEmpty,
@@ -73,22 +73,22 @@ async function start(
       setpriv: null,
     },
   });
-  t.after(() => box.kill());
-  return box;
+  t.after(() => runtime.kill());
+  return runtime;
 }
 
-async function ready(box: Box): Promise<MysqlCluster> {
+async function ready(runtime: LocalRuntime): Promise<MysqlCluster> {
   return await eventually('Ready', () => {
-    const [view] = box.views();
+    const [view] = runtime.views();
     return view !== undefined && isTrue(view.cluster, 'Ready') && view.cluster;
   });
 }
 
 test('a cluster becomes Ready, reports its processes and saves its state', async (t) => {
   const root = join(temporaryFolder(t), 'data');
-  const layout = boxLayout(root);
-  const box = await start(t, root);
-  const { status } = await ready(box);
+  const layout = dataFolderLayout(root);
+  const runtime = await start(t, root);
+  const { status } = await ready(runtime);
   assert.equal(status?.primary, 'demo-0');
   const first = await readLocalState(clusterLayout(layout, 'demo').stateFile);
   assert.equal(status?.endpoints?.primary, `127.0.0.1:${first?.ports.primary}`);
@@ -98,15 +98,15 @@ test('a cluster becomes Ready, reports its processes and saves its state', async
     assert.match(words, /--cluster-config.*cluster\.json/);
     assert.doesNotMatch(words, /password/);
   }
-  const [view] = box.views();
+  const [view] = runtime.views();
   assert.equal(view?.members[0]?.connections, 7);
 
-  const client = await connectBox(layout);
+  const client = await connectRuntime(layout);
   const [cluster] = (await client?.clusters()) ?? [];
   assert.equal(cluster?.metadata.name, 'demo');
   const order = { to: null, timeoutMs: 1_000 };
   await assert.rejects(client!.switchover('demo', order), (error: Error) => {
-    assert(error instanceof BoxFailedError);
+    assert(error instanceof RuntimeFailedError);
     assert.match(error.message, /this agent is not real/);
     return true;
   });
@@ -120,9 +120,9 @@ test('a cluster becomes Ready, reports its processes and saves its state', async
     'agent',
     'control-plane',
   ]);
-  await box.stop();
+  await runtime.stop();
   assert.deepEqual(await findOrphans(layout.root), []);
-  assert.equal(await connectBox(layout), null);
+  assert.equal(await connectRuntime(layout), null);
 
   const again = await start(t, root);
   await ready(again);
@@ -132,21 +132,21 @@ test('a cluster becomes Ready, reports its processes and saves its state', async
 });
 
 test('a killed agent is restarted, and the cluster becomes Ready again', async (t) => {
-  const box = await start(t, join(temporaryFolder(t), 'data'), [aCluster('demo', 1)]);
-  const before = (await ready(box)).status?.members?.[0]?.local?.agentPid ?? 0;
+  const runtime = await start(t, join(temporaryFolder(t), 'data'), [aCluster('demo', 1)]);
+  const before = (await ready(runtime)).status?.members?.[0]?.local?.agentPid ?? 0;
   process.kill(before, 'SIGKILL');
   await eventually('another agent', async () => {
-    const after = (await ready(box)).status?.members?.[0]?.local?.agentPid ?? 0;
+    const after = (await ready(runtime)).status?.members?.[0]?.local?.agentPid ?? 0;
     return after !== before && after > 0;
   });
-  await box.stop();
+  await runtime.stop();
 });
 
 test('passwords are random and appear only in files that only their owner can read', async (t) => {
   const root = join(temporaryFolder(t), 'data');
-  const box = await start(t, root, [aCluster('demo', 1)]);
-  await ready(box);
-  const files = clusterLayout(boxLayout(root), 'demo');
+  const runtime = await start(t, root, [aCluster('demo', 1)]);
+  await ready(runtime);
+  const files = clusterLayout(dataFolderLayout(root), 'demo');
   const internal = await secret(root, 'demo-internal');
   const { password } = JSON.parse(readFileSync(files.credentialsFile, 'utf8'));
   const passwords = [internal['agent'] ?? '', internal['replication'] ?? '', String(password)];
@@ -158,20 +158,20 @@ test('passwords are random and appear only in files that only their owner can re
   assert.equal(statSync(files.credentialsFile).mode & 0o777, 0o600);
   assert.equal(statSync(files.clientFile).mode & 0o777, 0o600);
   const member = memberLayout(files, 'demo-0');
-  const page = await (await fetch(box.page ?? '')).text();
-  const layout = boxLayout(root);
-  const others = [member.agentLog, files.lastStatusFile, layout.boxLog, layout.controlPlaneLog];
+  const page = await (await fetch(runtime.page ?? '')).text();
+  const layout = dataFolderLayout(root);
+  const others = [member.agentLog, files.lastStatusFile, layout.runtimeLog, layout.controlPlaneLog];
   for (const words of [page, ...others.map((it) => readFileSync(it, 'utf8'))]) {
     for (const password of passwords) assert.equal(words.includes(password), false);
   }
-  await box.stop();
+  await runtime.stop();
 });
 
 async function ask<T>(
   root: string,
   work: (client: KubeClient, call: { readonly signal: AbortSignal }) => Promise<T>,
 ): Promise<T> {
-  const path = boxLayout(root).kubeconfig;
+  const path = dataFolderLayout(root).kubeconfig;
   const transport = createTransport(await connectByKubeconfig({ kind: 'file', path }));
   try {
     return await work(createKubeClient({ transport }), { signal: AbortSignal.timeout(10_000) });
@@ -194,10 +194,10 @@ async function secret(root: string, name: string): Promise<Readonly<Record<strin
 
 test('a folder that holds another cluster is refused with nothing changed', async (t) => {
   const root = join(temporaryFolder(t), 'data');
-  const box = await start(t, root, [aCluster('demo', 1)]);
-  await ready(box);
-  await box.stop();
-  const { stateFile, specFile } = clusterLayout(boxLayout(root), 'demo');
+  const runtime = await start(t, root, [aCluster('demo', 1)]);
+  await ready(runtime);
+  await runtime.stop();
+  const { stateFile, specFile } = clusterLayout(dataFolderLayout(root), 'demo');
   const before = readFileSync(stateFile, 'utf8') + readFileSync(specFile, 'utf8');
   await assert.rejects(start(t, root, [aCluster('other', 1)]), (error: Error) => {
     assert(error instanceof SpecRefusedError);
@@ -209,17 +209,17 @@ test('a folder that holds another cluster is refused with nothing changed', asyn
 
 test('a deleted cluster is recreated by its manifest and does not block other manifests', async (t) => {
   const root = join(temporaryFolder(t), 'data');
-  const box = await start(t, root, [aCluster('demo', 1)]);
-  await ready(box);
+  const runtime = await start(t, root, [aCluster('demo', 1)]);
+  await ready(runtime);
   await ask(root, (client, call) =>
     client.delete(MYSQL_CLUSTERS, { namespace: 'default', name: 'demo' }, call),
   );
-  await eventually('it is gone', () => box.views().length === 0);
-  await box.stop();
-  const layout = boxLayout(root);
+  await eventually('it is gone', () => runtime.views().length === 0);
+  await runtime.stop();
+  const layout = dataFolderLayout(root);
   const other = await checkApplied(layout, [aCluster('other', 1)]);
   assert.equal(other.changed.length, 1);
-  // As if the box had been killed before it saw the deletion.
+  // As if the local runtime had been killed before it saw the deletion.
   await saveAppliedSpec(layout, aCluster('demo', 1));
   const again = await start(t, root, [aCluster('demo', 1)]);
   await ready(again);
@@ -246,19 +246,19 @@ test('the sample is refused while a deleted cluster of its name has retained dat
   const root = join(temporaryFolder(t), 'data');
   const clusters = [aCluster('demo', 1)];
   const createAndDelete = async (...objects) => {
-    const box = await start(t, root, clusters);
-    await ready(box);
+    const runtime = await start(t, root, clusters);
+    await ready(runtime);
     for (const [resource, name] of objects) {
       await ask(root, (client, call) =>
         client.delete(resource, { namespace: 'default', name }, call),
       );
-      await eventually('it is gone', () => box.views().length === 0);
+      await eventually('it is gone', () => runtime.views().length === 0);
     }
-    await box.stop();
+    await runtime.stop();
   };
   await createAndDelete([MYSQL_CLUSTERS, 'demo']);
   await assert.rejects(
-    start(t, root, clusters, true).then((box) => box.stop()),
+    start(t, root, clusters, true).then((runtime) => runtime.stop()),
     /deleted cluster demo.*up -f FILE --data .*down --delete --data /s,
   );
   await createAndDelete([MYSQL_CLUSTERS, 'demo'], [PERSISTENT_VOLUME_CLAIMS, 'data-demo-0']);
@@ -272,12 +272,12 @@ test('a new cluster of an unobtainable series is refused and not stored', async 
   const up = (cluster) => start(t, root, [cluster], false, { version: '8.4.6', env });
   const refusal = /shop needs MySQL 9\.7.*version: "8\.4".*Cannot find or download/s;
   await assert.rejects(
-    up(aCluster('shop', 1)).then((box) => box.stop()),
+    up(aCluster('shop', 1)).then((runtime) => runtime.stop()),
     refusal,
   );
-  const box = await up({ ...aCluster(), spec: { replicas: 1, mysql: { version: '8.4' } } });
+  const runtime = await up({ ...aCluster(), spec: { replicas: 1, mysql: { version: '8.4' } } });
   await ask(root, async (client, call) => {
-    const target = { layout: box.layout, client, env, onProgress: () => {}, ...call };
+    const target = { layout: runtime.layout, client, env, onProgress: () => {}, ...call };
     const apply = (...clusters) => applyToRunning(target, { clusters, accountObjects: [] }, false);
     await assert.rejects(apply(aCluster('demo', 1), aCluster('shop', 1)), refusal);
     await apply(aCluster('demo', 1));
@@ -287,7 +287,7 @@ test('a new cluster of an unobtainable series is refused and not stored', async 
       [['demo', '8.4']],
     );
   });
-  await box.stop();
+  await runtime.stop();
 });
 
 test('a blocked member port is reported before anything starts', async (t) => {
@@ -307,9 +307,9 @@ test('a blocked member port is reported before anything starts', async (t) => {
 
 test('a state that is damaged or of a newer version is refused', async (t) => {
   const root = join(temporaryFolder(t), 'data');
-  const box = await start(t, root, [aCluster('demo', 1)]);
-  await box.stop();
-  const { stateFile } = clusterLayout(boxLayout(root), 'demo');
+  const runtime = await start(t, root, [aCluster('demo', 1)]);
+  await runtime.stop();
+  const { stateFile } = clusterLayout(dataFolderLayout(root), 'demo');
   mkdirSync(dirname(stateFile), { recursive: true });
   writeFileSync(stateFile, '{"format":9}');
   await assert.rejects(start(t, root, [aCluster('demo', 1)]), /newer version/);

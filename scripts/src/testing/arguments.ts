@@ -1,5 +1,10 @@
 import { parseArgs } from 'node:util';
-import { GATE_OPTIONS, GATE_USAGE, type GateOptions, gateOptions } from './test-run-options.ts';
+import {
+  TEST_RUN_OPTIONS,
+  TEST_RUN_USAGE,
+  type TestRunOptions,
+  testRunOptions,
+} from './test-run-options.ts';
 import { TIER_NAMES, type TierName, USUAL_TIERS } from './tiers.ts';
 
 export type RunTestsArguments = {
@@ -10,12 +15,12 @@ export type RunTestsArguments = {
   readonly isVerbose: boolean;
   /** Print the selected files instead of running them. */
   readonly lists: boolean;
-  readonly gate: GateOptions;
+  readonly testRun: TestRunOptions;
 };
 
-export const USAGE = `npm test -- [${TIER_NAMES.join('|')} …] [part of a path …] [--verbose] [--list] ${GATE_USAGE}`;
+export const USAGE = `npm test -- [${TIER_NAMES.join('|')} …] [part of a path …] [--verbose] [--list] ${TEST_RUN_USAGE}`;
 const OPTIONS = {
-  ...GATE_OPTIONS,
+  ...TEST_RUN_OPTIONS,
   verbose: { type: 'boolean' },
   list: { type: 'boolean' },
 } as const;
@@ -39,7 +44,7 @@ export function parseArguments(
     filters,
     isVerbose: values.verbose === true,
     lists: values.list === true,
-    gate: gateOptions(values, env),
+    testRun: testRunOptions(values, env),
   };
 }
 

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { runCommand } from '@radondb/binaries';
 import { applyFilters } from './arguments.ts';
-import { openGate } from './test-run.ts';
-import { GATE_OPTIONS, gateOptions, type Shard } from './test-run-options.ts';
 import { shardOfFiles } from './shards.ts';
+import { openTestRun } from './test-run.ts';
+import { type Shard, TEST_RUN_OPTIONS, testRunOptions } from './test-run-options.ts';
 import { listTestFiles, ROOT, TIER_NAMES } from './tiers.ts';
 import { exitCodeOf, formatReport } from './verdict.ts';
 
@@ -14,7 +14,7 @@ const DEFAULT_TIERS = ['long', 'e2e'] as const;
 const USAGE = `npm run test:report -- [${TIERS.join('|')} …] [part of a name …] [--since COMMIT] [--shard I/N] [--seed N] [--results FOLDER]\n`;
 
 async function main(): Promise<number> {
-  const { since, shard, seed, results } = GATE_OPTIONS;
+  const { since, shard, seed, results } = TEST_RUN_OPTIONS;
   const { values, positionals } = parseArgs({
     allowPositionals: true,
     options: { since, shard, seed, results, help: { type: 'boolean' } },
@@ -23,10 +23,10 @@ async function main(): Promise<number> {
     process.stdout.write(USAGE);
     return 0;
   }
-  const options = gateOptions({ ...values, resume: true }, process.env);
-  const gate = await openGate(ROOT, options);
-  if (options.folder !== undefined && !existsSync(gate.folder))
-    throw new Error(`The folder ${gate.folder} does not exist.`);
+  const options = testRunOptions({ ...values, resume: true }, process.env);
+  const testRun = await openTestRun(ROOT, options);
+  if (options.folder !== undefined && !existsSync(testRun.folder))
+    throw new Error(`The folder ${testRun.folder} does not exist.`);
   const named = TIERS.filter((tier) => positionals.includes(tier));
   const filters = positionals.filter((word) => !named.some((tier) => tier === word));
   const unnamed = filters.length > 0 ? TIERS : DEFAULT_TIERS;
@@ -37,11 +37,11 @@ async function main(): Promise<number> {
         : shardOfFiles(applyFilters(await listTestFiles(ROOT, tier), filters), options.shard),
     ),
   );
-  const verdicts = names.flat().map((name) => gate.verdict(name));
+  const verdicts = names.flat().map((name) => testRun.verdict(name));
   if (verdicts.length === 0) throw new Error('No test file or scenario matches the arguments.');
-  if (!gate.scope.commits.includes(gate.start.commit))
+  if (!testRun.scope.commits.includes(testRun.start.commit))
     process.stderr.write('The tree has uncommitted changes, which these results do not cover.\n');
-  process.stdout.write(formatReport(verdicts, gate.scope));
+  process.stdout.write(formatReport(verdicts, testRun.scope));
   const count = (state: string): number => verdicts.filter((it) => it.state === state).length;
   return exitCodeOf(count('failed'), count('not run'));
 }

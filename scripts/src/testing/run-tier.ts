@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { Gate } from './test-run.ts';
 import { type FileResult, runProgram, runTestFile, SharedProcess } from './test-process.ts';
 import type { SkippedTest } from './test-record.ts';
+import type { TestRun } from './test-run.ts';
 import { CHAOS_MAIN, runsAlone, TIER_SETTINGS, type TierName } from './tiers.ts';
 import type { Attempt } from './verdict.ts';
 
@@ -31,26 +31,26 @@ export type RunTierOptions = {
   readonly isVerbose: boolean;
   /** A skipped test fails, unless its reason starts with `optional:`. */
   readonly failsOnSkip: boolean;
-  readonly gate: Pick<Gate, 'hasTime' | 'record' | 'run'>;
+  readonly testRun: Pick<TestRun, 'hasTime' | 'record' | 'run'>;
   readonly print: (text: string) => void;
   readonly signal: AbortSignal;
 };
 
 /** Runs a tier's files, as many at once as the tier allows, and prints a line for each. */
 export async function runTier(options: RunTierOptions): Promise<TierResult> {
-  const { tier, gate, signal, print } = options;
+  const { tier, testRun, signal, print } = options;
   const settings = TIER_SETTINGS[tier];
   const startedAt = performance.now();
   const results: FileResult[] = [];
   const work = async (queue: string[]) => {
     await using shared = settings.sharesProcesses ? new SharedProcess() : null;
     for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
-      if (signal.aborted || !gate.hasTime()) return;
+      if (signal.aborted || !testRun.hasTime()) return;
       const ended = await runOne(options, file, settings.fileTimeoutMs, shared);
       // An interrupted file has neither passed nor failed.
       if (signal.aborted) return;
       const [outcome, output] = [outcomeOf(ended), describeFile(ended, true)];
-      await gate.record({ name: file, outcome, durationMs: ended.durationMs, output });
+      await testRun.record({ name: file, outcome, durationMs: ended.durationMs, output });
       const result = options.failsOnSkip ? failRequiredSkips(ended) : ended;
       results.push(result);
       print(describeFile(result, options.isVerbose));
@@ -78,7 +78,7 @@ async function runOne(
     return await runProgram({ ...process, args: ['--short'], onOutput: print });
   }
   return await (shared?.run(process) ??
-    runTestFile(process, join(options.gate.run, `${file}.logs`)));
+    runTestFile(process, join(options.testRun.run, `${file}.logs`)));
 }
 
 function isRequired({ reason }: SkippedTest): boolean {

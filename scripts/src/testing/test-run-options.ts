@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 
 /** For `parseArgs` of `node:util`. */
-export const GATE_OPTIONS = {
+export const TEST_RUN_OPTIONS = {
   resume: { type: 'boolean' },
   since: { type: 'string' },
   shard: { type: 'string' },
@@ -11,17 +11,17 @@ export const GATE_OPTIONS = {
   results: { type: 'string' },
 } as const;
 
-export const GATE_USAGE =
+export const TEST_RUN_USAGE =
   '[--resume [--since COMMIT]] [--shard I/N] [--budget TIME] [--seed N|random] [--results FOLDER]';
 
-export type GateValues = { readonly resume?: boolean } & {
-  readonly [name in Exclude<keyof typeof GATE_OPTIONS, 'resume'>]?: string;
+export type TestRunValues = { readonly resume?: boolean } & {
+  readonly [name in Exclude<keyof typeof TEST_RUN_OPTIONS, 'resume'>]?: string;
 };
 
 /** The first shard has the index 1. */
 export type Shard = { readonly index: number; readonly count: number };
 
-export type GateOptions = {
+export type TestRunOptions = {
   readonly resumes: boolean;
   readonly since: string | undefined;
   readonly shard: Shard;
@@ -47,7 +47,7 @@ const VARIABLES = `RADONDB_TEST_SETTINGS RADONDB_TEST_SYNC_MS RADONDB_TEST_MEGAB
   RADONDB_TEST_DAY`.split(/\s+/);
 
 /** @throws Error for an invalid value */
-export function gateOptions(values: GateValues, env: NodeJS.ProcessEnv): GateOptions {
+export function testRunOptions(values: TestRunValues, env: NodeJS.ProcessEnv): TestRunOptions {
   const { resume = false, since, shard, budget } = values;
   const seed = values.seed ?? (env['RADONDB_TEST_SEED'] || DEFAULT_SEED);
   if (since !== undefined && !resume) throw new Error('--since needs --resume.');

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { commitsSince, currentCommit } from './commits.ts';
-import type { GateOptions } from './test-run-options.ts';
 import { readAttempts, saveAttempt } from './result-files.ts';
+import type { TestRunOptions } from './test-run-options.ts';
 import {
   type Attempt,
   formatScope,
@@ -23,7 +23,7 @@ export type Finished = Pick<Attempt, 'name' | 'outcome' | 'durationMs'> & {
 export type RunStart = { readonly commit: string; readonly seed: number; readonly atMs: number };
 
 /** One run of test files or scenarios, and the results of earlier runs. */
-export type Gate = {
+export type TestRun = {
   readonly start: RunStart;
   /** The folder with all results. */
   readonly folder: string;
@@ -40,7 +40,11 @@ export type Gate = {
   remarks(names: readonly string[], notRun: number): string;
 };
 
-export async function openGate(root: string, options: GateOptions, from?: RunStart): Promise<Gate> {
+export async function openTestRun(
+  root: string,
+  options: TestRunOptions,
+  from?: RunStart,
+): Promise<TestRun> {
   const { resumes, since, variables } = options;
   const start = from ?? (await startOf(root, options));
   const { commit, seed } = start;
@@ -101,7 +105,7 @@ export async function openGate(root: string, options: GateOptions, from?: RunSta
   };
 }
 
-async function startOf(root: string, { resumes, seed }: GateOptions): Promise<RunStart> {
+async function startOf(root: string, { resumes, seed }: TestRunOptions): Promise<RunStart> {
   const commit = await currentCommit(root).catch((cause: unknown) => {
     if (!resumes) return NO_COMMIT;
     throw new Error(`Saved results can be used only in a Git checkout. ${String(cause)}`, {

@@ -20,9 +20,9 @@ describe('a standby site', { skip: 'reason' in found && found.reason }, () => {
   after(() => sites.close());
 
   it('serves reads, and refuses writes with the name of the active site', async () => {
-    const { box } = sites.standby;
-    assert.match(await box.ok('mysql', 'west', '--replica', '--', '-e', 'SELECT 42'), /42/);
-    const { code, err } = await box.run('mysql', 'west', '--', '-e', 'SELECT 42');
+    const { runtime } = sites.standby;
+    assert.match(await runtime.ok('mysql', 'west', '--replica', '--', '-e', 'SELECT 42'), /42/);
+    const { code, err } = await runtime.run('mysql', 'west', '--', '-e', 'SELECT 42');
     assert.notEqual(code, 0);
     assert.match(err, /east/);
   });

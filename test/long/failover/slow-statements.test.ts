@@ -22,11 +22,11 @@ import {
 const RECEIVER_MS = 2_500;
 
 describe('slow statements on a replica', { skip: noInterposedSandbox }, () => {
-  let box: InterposedSandbox;
+  let runtime: InterposedSandbox;
   let primary: SandboxMember;
   let replica: SandboxMember;
   let client: Connection;
-  const setDisk = (disk) => box.interposer.tell(replica.server.pid, { disk, clockMs: 0 });
+  const setDisk = (disk) => runtime.interposer.tell(replica.server.pid, { disk, clockMs: 0 });
   const follow = () => replica.server.sql.follow(primary.source, { acknowledge: true });
   const stalledFor = async (ms, work) => {
     await setDisk('stalls');
@@ -41,10 +41,10 @@ describe('slow statements on a replica', { skip: noInterposedSandbox }, () => {
     assert.ok(await replica.server.sql.waitExecuted(executed, limit));
   };
   before(async () => {
-    box = await openInterposedSandbox(['primary', 'replica']);
-    [primary, replica] = box.members;
+    runtime = await openInterposedSandbox(['primary', 'replica']);
+    [primary, replica] = runtime.members;
     await replica.server.sql.execute('test', 'SET GLOBAL rpl_stop_replica_timeout=2');
-    client = await primary.client('app', box.sandbox.credentials.application.password);
+    client = await primary.client('app', runtime.sandbox.credentials.application.password);
     await client.query('CREATE TABLE shop.t (id SERIAL PRIMARY KEY, s CHAR(100))');
   });
   afterEach(async () => {
@@ -52,7 +52,7 @@ describe('slow statements on a replica', { skip: noInterposedSandbox }, () => {
     await follow();
     await catchUp();
   });
-  after(async () => await box?.close());
+  after(async () => await runtime?.close());
 
   it('stops the receiver late when one sync takes 7 s', async () => {
     assert.equal(await stalledFor(7_000, () => replica.server.sql.stopReceiver(RECEIVER_MS)), true);
@@ -84,7 +84,7 @@ describe('slow statements on a replica', { skip: noInterposedSandbox }, () => {
   });
 
   it('does not report a stopped receiver while a START REPLICA may still take effect (I3)', async (t) => {
-    const target = { ...replica.config.listen.admin, ...box.sandbox.credentials.agent };
+    const target = { ...replica.config.listen.admin, ...runtime.sandbox.credentials.agent };
     const sessions = new PatientSessions(target, async () => false);
     t.after(() => sessions.close());
     const replication = new Replication(sessions, { ownUsers: [], gate: () => null });

@@ -20,9 +20,9 @@ interface Running extends Omit<Target, 'webhook'> {
   stop(): Promise<void>;
 }
 
-async function startBox(signal: AbortSignal): Promise<Running> {
+async function startRuntime(signal: AbortSignal): Promise<Running> {
   const { kubectl } = await findKubeParts(['kubectl'], { env: process.env, build: 'never' });
-  const directory = await mkdtemp(join(tmpdir(), 'radondb-box-api-'));
+  const directory = await mkdtemp(join(tmpdir(), 'radondb-api-'));
   const quiet = { debug() {}, info() {}, warn() {} };
   const server = await startApiServer({ dataDir: join(directory, 'data'), log: quiet, signal });
   const target: KubectlTarget = {
@@ -78,8 +78,8 @@ function holdsTheRecordings(start: (signal: AbortSignal) => Promise<Running>): v
   }
 }
 
-describe("the box's API server answers as recorded", { skip: why }, () => {
-  holdsTheRecordings(startBox);
+describe('the built-in API server answers as recorded', { skip: why }, () => {
+  holdsTheRecordings(startRuntime);
 });
 
 describe('a real kube-apiserver answers as recorded', {
@@ -91,25 +91,25 @@ describe('a real kube-apiserver answers as recorded', {
 // Not recorded: our kinds change more often than Kubernetes does.
 describe('both say the same about our own kinds', { skip: await whyNoControlPlane() }, () => {
   const ended = new AbortController();
-  let box: Running | undefined;
+  let runtime: Running | undefined;
   let real: Running | undefined;
   let webhook: TestWebhook | undefined;
   before(async () => {
     webhook = await startTestWebhook();
-    box = await startBox(ended.signal);
+    runtime = await startRuntime(ended.signal);
     real = await startControlPlane({ signal: ended.signal });
-    await Promise.all([defineKinds(box), defineKinds(real)]);
+    await Promise.all([defineKinds(runtime), defineKinds(real)]);
   });
   after(async () => {
-    await Promise.all([box?.stop(), real?.stop(), webhook?.close()]);
+    await Promise.all([runtime?.stop(), real?.stop(), webhook?.close()]);
     ended.abort();
   });
   for (const [index, one] of productCases.entries()) {
     it(one.name, async () => {
-      assert.ok(box !== undefined && real !== undefined && webhook !== undefined);
+      assert.ok(runtime !== undefined && real !== undefined && webhook !== undefined);
       const namespace = `product-${index}`;
       const wanted = await runCase({ ...real, webhook }, one, namespace);
-      assert.equal(await runCase({ ...box, webhook }, one, namespace), wanted);
+      assert.equal(await runCase({ ...runtime, webhook }, one, namespace), wanted);
     });
   }
 });

@@ -25,7 +25,7 @@ import {
 const STALLED_MS = 5_000;
 
 describe('client locks', { skip: noInterposedSandbox }, () => {
-  let box: InterposedSandbox;
+  let runtime: InterposedSandbox;
   let primary: SandboxMember;
   let replica: SandboxMember;
   let clients = [];
@@ -70,12 +70,12 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
     );
   const setDisk = async (disk) => {
     const pid = await readFile(path.join(primary.directory, 'mysql', 'mysqld.pid'), 'utf8');
-    await box.interposer.tell(Number(pid), { disk, clockMs: 0 });
+    await runtime.interposer.tell(Number(pid), { disk, clockMs: 0 });
   };
 
   before(async () => {
-    box = await openInterposedSandbox(['primary', 'replica']);
-    [primary, replica] = box.members;
+    runtime = await openInterposedSandbox(['primary', 'replica']);
+    [primary, replica] = runtime.members;
     // More privileges than a MysqlUser can have, so that every kind of lock can be taken.
     await write(
       "CREATE USER locker IDENTIFIED BY 'locker'",
@@ -91,7 +91,7 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
     for (const client of clients) client.destroy();
     clients = [];
   });
-  after(async () => await box?.close());
+  after(async () => await runtime?.close());
 
   for (const statements of [
     ['FLUSH TABLES WITH READ LOCK'],

@@ -19,14 +19,14 @@ const haveLeft = (n) => eventually('sessions have left', () => proxy.counters().
 
 /** Announces a switchover, and blocks the inspection until the returned function is called. */
 async function blockInspection() {
-  const [begun, gate] = [Promise.withResolvers(), Promise.withResolvers()];
+  const [begun, latch] = [Promise.withResolvers(), Promise.withResolvers()];
   inspection = () => {
     begun.resolve();
-    return gate.promise;
+    return latch.promise;
   };
   pair.route({ idleSessionsLeave: true });
   await begun.promise;
-  return gate.resolve;
+  return latch.resolve;
 }
 
 function preparedStatements() {

@@ -23,7 +23,7 @@ const skip = 'reason' in found ? found.reason : false;
 /** `REWIND_SEED=n` repeats what the writers do. */
 const SEED = testSeed('REWIND_SEED');
 /** On a fast machine 10 of 23 left no tail that counts. */
-const MOST_KILLS = 20;
+const MAX_KILLS = 20;
 const LOST_BY_RECOVERY = /are no longer prepared$|^recovery rolled back \d+ XA transaction/u;
 /** They end in something that InnoDB does not roll back. */
 const REFUSED = ['MyISAM', 'XA and commit', 'XA and rollback'];
@@ -41,7 +41,7 @@ describe('a primary that is SIGKILLed with a tail that nobody acknowledged', { s
 
   /** Tries until the kill has left a tail: an acknowledgement may have been faster. */
   async function trialWithTail(options: Partial<TrialOptions>): Promise<Trial> {
-    for (let attempt = 0; attempt < MOST_KILLS; attempt += 1) {
+    for (let attempt = 0; attempt < MAX_KILLS; attempt += 1) {
       number += 1;
       const trial = await pair.trial({
         random: seededRandom(SEED).fork(`trial ${number}`),
@@ -59,7 +59,7 @@ describe('a primary that is SIGKILLed with a tail that nobody acknowledged', { s
       const isLost = LOST_BY_RECOVERY.test(trial.notExact ?? '');
       if (countGtids(trial.void_) > 0 && !isLost) return trial;
     }
-    return assert.fail(`no kill of ${MOST_KILLS} left a tail that could be cut off, seed ${SEED}`);
+    return assert.fail(`no kill of ${MAX_KILLS} left a tail that could be cut off, seed ${SEED}`);
   }
 
   async function mustRewind(options: Partial<TrialOptions>): Promise<void> {

@@ -13,13 +13,13 @@ import {
 const LIMIT_MS = 5_000;
 
 describe('crash recovery', { skip: noInterposedSandbox }, () => {
-  let box: InterposedSandbox;
+  let runtime: InterposedSandbox;
   let child: MysqldProcess;
   before(async () => {
-    box = await openInterposedSandbox(['crashed']);
-    const [member] = box.members;
+    runtime = await openInterposedSandbox(['crashed']);
+    const [member] = runtime.members;
     await member.server.sql.execute('test', 'SET GLOBAL innodb_redo_log_capacity = 256 << 20');
-    const client = await member.client('app', box.sandbox.credentials.application.password);
+    const client = await member.client('app', runtime.sandbox.credentials.application.password);
     await client.query('CREATE TABLE shop.t (id SERIAL PRIMARY KEY, b LONGBLOB)');
     for (let row = 0; row < 20; row += 1)
       await client.query("INSERT INTO shop.t (b) VALUES (REPEAT('x', 1 << 20))");
@@ -29,12 +29,12 @@ describe('crash recovery', { skip: noInterposedSandbox }, () => {
     child.signal('SIGKILL');
     await child.exited;
   });
-  after(async () => await box?.close());
+  after(async () => await runtime?.close());
 
   const startOn = (trouble) => {
-    const [{ config, server }] = box.members;
+    const [{ config, server }] = runtime.members;
     const { data, log } = mysqldLayout(config.directory);
-    return box.interposer.around(() =>
+    return runtime.interposer.around(() =>
       runServer({
         config,
         args: startArgs(config, data, 'closed', []),
@@ -44,7 +44,7 @@ describe('crash recovery', { skip: noInterposedSandbox }, () => {
         onSpawn: (spawned) => (child = spawned),
         connect: async (deadlineMs) => {
           // The interposer is not loaded at first, and is reset when setpriv executes mysqld.
-          await box.interposer.tell(child.pid, { clockMs: 0, ...trouble }).catch(() => {});
+          await runtime.interposer.tell(child.pid, { clockMs: 0, ...trouble }).catch(() => {});
           await server.sql.connect(deadlineMs);
         },
       }),
@@ -60,7 +60,7 @@ describe('crash recovery', { skip: noInterposedSandbox }, () => {
     await startOn({ disk: 'readsSlowly', slowMs: 6 });
     const tookMs = performance.now() - beganMs;
     assert.ok(tookMs > 1.5 * LIMIT_MS, `the recovery took only ${tookMs} ms`);
-    const rows = await box.members[0].server.sql.rows('test', 'SELECT id FROM shop.t');
+    const rows = await runtime.members[0].server.sql.rows('test', 'SELECT id FROM shop.t');
     assert.equal(rows.length, 20);
   });
 });

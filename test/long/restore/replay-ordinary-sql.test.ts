@@ -6,7 +6,7 @@ import { it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
 import { writeRecord } from '@radondb/backup/backups';
 import { readPlan, withRestoredData } from '@radondb/backup/restore';
-import { LEAST_REPLAY_BYTES } from '../../../lib/backup/src/restore/replay-size.ts';
+import { MIN_REPLAY_BYTES } from '../../../lib/backup/src/restore/replay-size.ts';
 import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
 import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 import { contentOf, ordinarySql } from '../../support/workloads/ordinary-sql.ts';
@@ -113,7 +113,7 @@ it('replays large row events of narrow rows with the least memory', { skip }, as
   await source.archive();
   const plan = await readPlan(store, timeline, restorePointOf({}));
   const folder = join(await source.folder(), 'data');
-  const serverMemory = async () => LEAST_REPLAY_BYTES;
+  const serverMemory = async () => MIN_REPLAY_BYTES;
   const options = { place, folder, serverMemory, signal: NEVER, report: () => {} };
   const read = ({ session }) => session.rows('SELECT n FROM shop.t');
   const rows = await withRestoredData(store, plan, options, read);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
 import { writeRecord } from '@radondb/backup/backups';
-import { LEAST_REPLAY_BYTES, readPlan, withRestoredData } from '@radondb/backup/restore';
+import { MIN_REPLAY_BYTES, readPlan, withRestoredData } from '@radondb/backup/restore';
 import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
 import { findRealMysqld, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
 
@@ -140,7 +140,7 @@ describe('an interrupted replay', { skip: 'reason' in found ? found.reason : fal
       const [{ pool }] = await session.rows('SELECT @@innodb_buffer_pool_size AS pool');
       assert.ok(Number(pool) < 64 * 2 ** 20, String(pool));
     };
-    const serverMemory = async () => LEAST_REPLAY_BYTES;
+    const serverMemory = async () => MIN_REPLAY_BYTES;
     const { gtids, downloads } = await restore(folder, {}, { work, serverMemory });
     assert.deepEqual([gtids, downloads], [String(await source.executed()), true]);
   });

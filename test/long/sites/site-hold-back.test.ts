@@ -1,4 +1,7 @@
-/** The gate (D2) and the archive fallback on real servers: a primary, its voter and a standby. */
+/**
+ * The hold-back queue (D2) and the archive fallback on real servers: a primary, its voter and a
+ * standby.
+ */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
@@ -23,7 +26,9 @@ import { linkedSites, serveTunnels, WRITER } from '../../support/sites/linked-si
 
 const found = await findRealMysqld();
 
-describe('a standby behind the gate', { skip: 'reason' in found && found.reason }, () => {
+describe('a standby behind the hold-back queue', {
+  skip: 'reason' in found && found.reason,
+}, () => {
   let sandbox: MysqldSandbox;
   let primary: SandboxMember;
   let voter: SandboxMember;
@@ -45,8 +50,8 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
   };
   const commitWaits = () =>
     eventually('a commit waits', async () => (await seen(primary)).semiSync.waitSessions > 0);
-  const gateWaits = () =>
-    eventually('the gate waits', async () => {
+  const queueWaits = () =>
+    eventually('the hold-back queue waits', async () => {
       const sql = `SELECT 1 FROM performance_schema.processlist WHERE INFO LIKE 'SELECT WAIT_FOR%'`;
       return (await admin.query(sql))[0].length > 0;
     });
@@ -92,7 +97,7 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
       await voter.server.sql.stopReceiver(DEADLINE_MS);
       const commit = client.query(sql);
       await commitWaits();
-      await gateWaits();
+      await queueWaits();
       assert.ok(containsGtids((await seen(primary)).executed, (await seen(standby)).retrieved));
       await voter.server.sql.follow(primary.source, { acknowledge: true });
       await commit;
@@ -103,7 +108,7 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
   it('is not held up for ever by a GTID that is released without a commit', async () => {
     await admin.query(`SET gtid_next = 'aaaaaaaa-0000-0000-0000-000000000000:drill:1'`);
     await client.query('INSERT INTO t VALUES (3, NULL)');
-    await gateWaits();
+    await queueWaits();
     await admin.query('ROLLBACK');
     await admin.query(`SET gtid_next = 'AUTOMATIC'`);
     await caughtUp();
@@ -315,7 +320,7 @@ describe('a standby behind the gate', { skip: 'reason' in found && found.reason 
     const { executed } = await seen(primary);
     await voter.server.sql.stopReceiver(DEADLINE_MS);
     const commit = client.query('INSERT INTO t VALUES (300, NULL)');
-    await gateWaits();
+    await queueWaits();
     await admin.query('SET GLOBAL rpl_semi_sync_source_enabled = OFF');
     await commit;
     await eventually('the tunnel closes', async () => (await seen(standby)).receiver !== 'ON');

@@ -168,7 +168,7 @@ export const BACKUPS: readonly Action[] = [
     name: 'dump-and-import',
     claims: ['timeline'],
     async run({ site, stage }) {
-      const [file, atMs] = [join(site.box.folder, 'dump.sql'), Date.now()];
+      const [file, atMs] = [join(site.runtime.folder, 'dump.sql'), Date.now()];
       await writeFile(file, await site.command('dump', 'demo', 'app.ledger'));
       await site.command('import', 'demo', file, '--database', 'imported', '--overwrite');
       const ids = await until('it is read', () =>

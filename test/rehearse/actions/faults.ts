@@ -51,10 +51,10 @@ export async function whileCut<T>({ stage }: Turn, ways: string[][], work: () =>
   }
 }
 
-export async function killControlPlane({ box }: Site): Promise<void> {
-  const program = join(box.data, 'programs/control-plane.mjs');
+export async function killControlPlane({ runtime }: Site): Promise<void> {
+  const program = join(runtime.data, 'programs/control-plane.mjs');
   const { pid } = await until('the control plane is running', async () =>
-    processesOf(box.data).find(({ words }) => words.split(' ').slice(0, 6).includes(program)),
+    processesOf(runtime.data).find(({ words }) => words.split(' ').slice(0, 6).includes(program)),
   );
   process.kill(pid, 'SIGKILL');
 }

@@ -32,7 +32,7 @@ export const SITES: readonly Action[] = [
     isPossible: hasSites,
     async run(turn) {
       const { active, standby } = turn.stage;
-      const to = ['--to', standby.name, '--peer-data', standby.box.data, '--yes', ...WAIT];
+      const to = ['--to', standby.name, '--peer-data', standby.runtime.data, '--yes', ...WAIT];
       const isRequested = async (site) => (await site.cluster()).spec.sites.active === standby.name;
       // The command says to run it again if it has changed only one site.
       await until('both sites have the request', async () => {

@@ -33,14 +33,14 @@ export const UPGRADES: readonly Action[] = [
     async run({ site, stage }) {
       const pids = async () => (await site.status()).members.map(({ local }) => local.mysqldPid);
       const before = await pids();
-      const folder = join(site.box.folder, 'current');
+      const folder = join(site.runtime.folder, 'current');
       mkdirSync(folder);
       const programs = await preparePrograms(folder, pino({ level: 'silent' }));
       const load = (file) => `await import(${JSON.stringify(pathToFileURL(file))});`;
       const manifests = JSON.stringify(join(CURRENT_ROOT, 'manifests'));
-      writeFileSync(join(site.box.data, 'programs/agent.mjs'), load(programs.agent));
+      writeFileSync(join(site.runtime.data, 'programs/agent.mjs'), load(programs.agent));
       writeFileSync(
-        join(site.box.data, 'programs/control-plane.mjs'),
+        join(site.runtime.data, 'programs/control-plane.mjs'),
         `process.argv[process.argv.indexOf('--manifests') + 1] = ${manifests};
         ${load(programs.controlPlane)}`,
       );
@@ -63,7 +63,7 @@ export const UPGRADES: readonly Action[] = [
       site.stops.push(Date.now());
       await site.command('down');
       stage.releasedUntilMs = Date.now();
-      site.box.main = join(CURRENT_ROOT, 'cli/src/main.ts');
+      site.runtime.main = join(CURRENT_ROOT, 'cli/src/main.ts');
       await site.up();
       stage.release = 'current';
       await stage.enableBinlogEndpoint();

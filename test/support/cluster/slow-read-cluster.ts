@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { boxLayout, connectBox } from '@radondb/local-runtime';
+import { connectRuntime, dataFolderLayout } from '@radondb/local-runtime';
 import { Interposer } from '../../chaos/interposer.ts';
 import { processesOf } from '../../chaos/process-check.ts';
 import { findControlPlane } from '../kube/find.ts';
@@ -32,8 +32,8 @@ export async function startSlowReadCluster(cleanUps: (() => Promise<unknown>)[])
   await writeFile(file, JSON.stringify({ ...identity, metadata: { name: 'demo' }, spec }));
   await demo.ok('up', '-f', file, '--detach', '--timeout', '240s');
   const login = await demo.login();
-  const box = await connectBox(boxLayout(demo.data));
-  const status = async () => (await box.clusters())[0].status;
+  const runtime = await connectRuntime(dataFolderLayout(demo.data));
+  const status = async () => (await runtime.clusters())[0].status;
   const member = async (name) => (await status()).members.find((it) => it.name === name);
   const hosts = new Map(
     (await status()).members.map(({ name, local }) => [name, local.mysqlAddress.split(':')[0]]),
@@ -67,7 +67,7 @@ export async function startSlowReadCluster(cleanUps: (() => Promise<unknown>)[])
     }
   };
   return {
-    ...{ demo, box, login, status, member, metric },
+    ...{ demo, runtime, login, status, member, metric },
     // A new primary can pause mysqld while it takes over raft, and then has no metrics of mysqld.
     pagesRead: (name) =>
       demo.eventually('pages read', () => metric(name, 'mysql_global_status_innodb_pages_read')),

@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { findMysqld, findOnPath } from '@radondb/binaries';
-import { boxLayout, clusterLayout } from '@radondb/local-runtime';
+import { clusterLayout, dataFolderLayout } from '@radondb/local-runtime';
 import { connectMysql } from '../cluster/profile.ts';
 import { DemoCluster } from '../cluster/radondb-command.ts';
 import { CLI, finish } from '../mysql/single-server.ts';
@@ -46,7 +46,7 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
   await demo.ok('up', '--detach', '--timeout', '200s');
   const login = { ...(await demo.login()), database: 'store' };
   const { host, port, user, password } = login;
-  const { clientFile } = clusterLayout(boxLayout(demo.data), 'demo');
+  const { clientFile } = clusterLayout(dataFolderLayout(demo.data), 'demo');
   const query = async (sql: string) => {
     const connection = await connectMysql(login);
     try {

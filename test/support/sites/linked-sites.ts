@@ -123,7 +123,7 @@ export async function serveTunnels(east, west, primary, credentials) {
   await ensureLinkAccount({ execute: (sql) => admin.query(sql) }, source);
   const { unacknowledgedCommits } = await primary.server.sql.waits();
   east.member.end = {
-    kind: 'gate',
+    kind: 'writer',
     signal: epoch.signal,
     waitsFor: () => 1,
     unacknowledgedBefore: () => unacknowledgedCommits,

@@ -9,13 +9,17 @@ import type { Site } from './site.ts';
 
 export const named = (name: string) => ({ namespace: 'default', name });
 
-export async function withKube<T>({ box }: Site, work: (access: KubeAccess) => Promise<T>) {
-  return await withAccess({ env: process.env }, { data: box.data, requestTimeout: 10_000 }, work);
+export async function withKube<T>({ runtime }: Site, work: (access: KubeAccess) => Promise<T>) {
+  return await withAccess(
+    { env: process.env },
+    { data: runtime.data, requestTimeout: 10_000 },
+    work,
+  );
 }
 
 /** A command in this process. @returns what it printed */
-export async function command({ box }: Site, ...args: string[]): Promise<string> {
-  const { code, out, err } = await runCli([...args, '--data', box.data], process.env);
+export async function command({ runtime }: Site, ...args: string[]): Promise<string> {
+  const { code, out, err } = await runCli([...args, '--data', runtime.data], process.env);
   assert.equal(code, 0, `radondb ${args.join(' ')}: ${out}${err}`);
   return `${err}${out}`;
 }

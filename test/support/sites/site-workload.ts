@@ -16,7 +16,7 @@ const SHAPE = { counters: 4, accounts: 8, registers: 4, initialBalance: 1_000 };
 export async function startWorkload(sites: TwoSites) {
   const databases = new Map<Site, MysqlDatabase>();
   for (const site of [sites.active, sites.standby])
-    databases.set(site, new MysqlDatabase(await site.box.login(site.clusterName)));
+    databases.set(site, new MysqlDatabase(await site.runtime.login(site.clusterName)));
   await databases.get(sites.active)!.prepare(SHAPE);
   const connect = (deadlines: SessionDeadlines) =>
     firstOf([...databases.values()].map((it) => it.connect(deadlines)));
@@ -37,7 +37,7 @@ export async function startWorkload(sites: TwoSites) {
     /** Resolves when a write that begins now has been acknowledged. */
     async writes(): Promise<void> {
       const enough = acknowledged().length + 10;
-      await sites.active.box.eventually('writes', async () => acknowledged().length >= enough);
+      await sites.active.runtime.eventually('writes', async () => acknowledged().length >= enough);
     },
     /** The longest time between two acknowledged writes while `work` ran. */
     async stallOf(work: () => Promise<void>): Promise<number> {
@@ -109,7 +109,7 @@ export async function promoteAndRejoin(sites: TwoSites): Promise<string> {
   const executed = ({ members = [] }: typeof now) =>
     parseGtidSet(members.map((it) => it.gtidExecuted ?? '').join(','));
   // The members' GTID sets in the status are refreshed less often than the loss.
-  await promoted.box.eventually(`the sites differ by ${String(loss)}`, async () => {
+  await promoted.runtime.eventually(`the sites differ by ${String(loss)}`, async () => {
     const [left, kept] = [executed(await former.status()), executed(await promoted.status())];
     return equalGtids(loss, subtractGtids(left, kept));
   });
@@ -125,7 +125,14 @@ export async function promoteAndRejoin(sites: TwoSites): Promise<string> {
   assert.deepEqual(new Set(reported), new Set(lost));
 
   await former.waitFor('it has diverged', (it) => it.status.sites.diverged);
-  await former.box.ok('site', 'discard', former.name, '--accept-data-loss', '--timeout', '120s');
+  await former.runtime.ok(
+    'site',
+    'discard',
+    former.name,
+    '--accept-data-loss',
+    '--timeout',
+    '120s',
+  );
   await sites.converged();
   const { unavailableMs } = first.lastFailover ?? {};
   return `site promote took ${commandMs} ms, of which the election took ${unavailableMs} ms; ${lost.length} inserts were lost and reported`;

@@ -64,7 +64,7 @@ function isRunning(pid: number | undefined): boolean {
 export class Site {
   readonly name: string;
   readonly clusterName: string;
-  readonly box: DemoCluster;
+  readonly runtime: DemoCluster;
   readonly relay = new Relay();
   /** The MysqlCluster as it would be in Git. */
   spec: Json;
@@ -73,19 +73,19 @@ export class Site {
   /** When the test itself stopped a process that had sessions. */
   readonly stops: number[] = [];
 
-  constructor(name: string, { box = new DemoCluster(), clusterName = name, spec = {} } = {}) {
+  constructor(name: string, { runtime = new DemoCluster(), clusterName = name, spec = {} } = {}) {
     this.name = name;
     this.clusterName = clusterName;
-    this.box = box;
-    this.spec = this.box.profile.spec(spec);
+    this.runtime = runtime;
+    this.spec = this.runtime.profile.spec(spec);
   }
 
   /** Runs in this process if it can, which leaves the processors to the cluster. */
   async command(...args: string[]): Promise<string> {
     const { code, out, err } =
       this.isReleased || ['up', 'down', 'dump'].includes(args[0]!)
-        ? await this.box.run(...args)
-        : await runCli([...args, '--data', this.box.data], process.env);
+        ? await this.runtime.run(...args)
+        : await runCli([...args, '--data', this.runtime.data], process.env);
     if (code === 0) return out;
     const cause = `radondb ${args.join(' ')}: ${(err.trim() || out.trim()).slice(-700)}`;
     assert.ok(/\w+ \w+ \w+/.test(err + out) && !FAILURES.test(cause.slice(-300)), cause);
@@ -94,7 +94,7 @@ export class Site {
 
   /** @param meanwhile creates what the cluster needs before it can become ready */
   async up(meanwhile = async () => {}): Promise<void> {
-    const file = join(this.box.folder, 'cluster.json');
+    const file = join(this.runtime.folder, 'cluster.json');
     writeFileSync(file, JSON.stringify(manifest('MysqlCluster', this.clusterName, this.spec)));
     await Promise.all([this.command('up', '-d', '-f', file, '--timeout', '220s'), meanwhile()]);
   }
@@ -104,7 +104,7 @@ export class Site {
     const group = Object.keys(GROUPS).find((it) => GROUPS[it].includes(path.split(/[/?]/)[0]));
     const url = `${group ?? '/apis/radondb.com/v1'}/namespaces/default/${path}`;
     const [answer] = await until(`the API server answers ${method} ${path}`, async () => {
-      const config = parse(readFileSync(join(this.box.data, 'api/kubeconfig'), 'utf8'));
+      const config = parse(readFileSync(join(this.runtime.data, 'api/kubeconfig'), 'utf8'));
       const { server, 'certificate-authority-data': ca } = config.clusters[0].cluster;
       const plane = { url: server, caPem: atob(ca), token: config.users[0].user.token };
       const result = await apiCall(plane, method, url, body).catch((error) => {
@@ -179,7 +179,7 @@ export class Site {
   }
 
   async #read(...args: string[]): Promise<Json> {
-    const { out, err } = await runCli([...args, 'json', '--data', this.box.data], process.env);
+    const { out, err } = await runCli([...args, 'json', '--data', this.runtime.data], process.env);
     if (out === '') throw new Error(err);
     return JSON.parse(out);
   }
@@ -187,12 +187,12 @@ export class Site {
   /** Returns false if the process is gone. */
   signal({ name, local }: Json, kind: 'agent' | 'mysqld', signal: NodeJS.Signals): boolean {
     const pid = local?.[`${kind}Pid`];
-    if (pid === undefined || !isOurs({ pid, kind, member: name }, this.box.data)) return false;
+    if (pid === undefined || !isOurs({ pid, kind, member: name }, this.runtime.data)) return false;
     return process.kill(pid, signal);
   }
 
   ca(cluster = this.clusterName): string {
-    return readFileSync(join(this.box.data, 'clusters', cluster, 'ca.crt'), 'utf8');
+    return readFileSync(join(this.runtime.data, 'clusters', cluster, 'ca.crt'), 'utf8');
   }
 
   /** As the application, on the primary and with a verified certificate, unless `options` differ. */

@@ -18,22 +18,22 @@ const manifestOf = (self: SiteName, spec: object, peer: object, more: object = {
     },
   });
 
-async function up({ box }: Site, ...manifests: string[]): Promise<void> {
-  const file = join(box.folder, 'sites.yaml');
+async function up({ runtime }: Site, ...manifests: string[]): Promise<void> {
+  const file = join(runtime.folder, 'sites.yaml');
   writeFileSync(file, manifests.join('\n---\n'));
-  await box.ok('up', '--detach', '-f', file, '--timeout', '150s');
+  await runtime.ok('up', '--detach', '-f', file, '--timeout', '150s');
 }
 
 export class TwoSites {
   active: Site;
   standby: Site;
-  readonly #boxes: readonly DemoCluster[];
+  readonly #runtimes: readonly DemoCluster[];
 
   /** @param areApart each site has a data folder, an API server and a controller of its own */
   constructor(areApart: boolean, env: NodeJS.ProcessEnv = {}, profile: ProfileOptions = {}) {
-    this.#boxes = Array.from({ length: areApart ? 2 : 1 }, () => new DemoCluster(env, profile));
-    this.active = new Site('east', { box: this.#boxes[0]! });
-    this.standby = new Site('west', { box: this.#boxes.at(-1)! });
+    this.#runtimes = Array.from({ length: areApart ? 2 : 1 }, () => new DemoCluster(env, profile));
+    this.active = new Site('east', { runtime: this.#runtimes[0]! });
+    this.standby = new Site('west', { runtime: this.#runtimes.at(-1)! });
   }
 
   async start(replicas: Readonly<Record<SiteName, number>>, spec: object = {}): Promise<void> {
@@ -41,14 +41,14 @@ export class TwoSites {
     const manifest = (self: SiteName, peer: SiteName, address?: string) =>
       manifestOf(self, { ...spec, replicas: replicas[self] }, { name: peer, address });
     const pair = (...args: string[]) => this.#site(east, 'pair', '--timeout', '150s', ...args);
-    if (east.box === west.box) {
+    if (east.runtime === west.runtime) {
       const west7443 = manifest('west', 'east', `east-link:${LINK_PORT}`);
       await up(east, manifest('east', 'west', `west-link:${LINK_PORT}`), west7443);
     } else {
       // Neither site is Ready before they have been paired.
-      const declared = ({ box, name }: Site) =>
-        box.eventually(`${name} is declared`, async () =>
-          (await box.inProcess('status', name)).out.includes(`${name}-0`),
+      const declared = ({ runtime, name }: Site) =>
+        runtime.eventually(`${name} is declared`, async () =>
+          (await runtime.inProcess('status', name)).out.includes(`${name}-0`),
         );
       await Promise.all([
         up(east, manifest('east', 'west')),
@@ -83,13 +83,13 @@ export class TwoSites {
     await until('west has a status', () => west.status());
     const address = await west.relay.listen();
     const pair = ['site', 'pair', 'east', '--peer-address', address, '--timeout', '20m'];
-    await Promise.all([west.aimRelay(), east.box.read(...pair)]);
+    await Promise.all([west.aimRelay(), east.runtime.read(...pair)]);
   }
 
   async #site(site: Site, command: string, ...args: string[]): Promise<string> {
     const other = site === this.active ? this.standby : this.active;
-    const peer = site.box === other.box ? [] : ['--peer-data', other.box.data];
-    return await site.box.ok('site', command, site.name, ...peer, ...args);
+    const peer = site.runtime === other.runtime ? [] : ['--peer-data', other.runtime.data];
+    return await site.runtime.ok('site', command, site.name, ...peer, ...args);
   }
 
   async switch(): Promise<void> {
@@ -98,8 +98,8 @@ export class TwoSites {
   }
 
   async promote(): Promise<void> {
-    const { box, name } = this.standby;
-    await box.ok('site', 'promote', name, '--accept-data-loss', '--timeout', '60s');
+    const { runtime, name } = this.standby;
+    await runtime.ok('site', 'promote', name, '--accept-data-loss', '--timeout', '60s');
     [this.active, this.standby] = [this.standby, this.active];
   }
 
@@ -117,7 +117,7 @@ export class TwoSites {
 
   /** For a pair without clients: until every member of both sites has executed the same. */
   async converged(): Promise<void> {
-    await this.active.box.eventually('both sites have the same transactions', async () => {
+    await this.active.runtime.eventually('both sites have the same transactions', async () => {
       const members = [await this.active.whole(), await this.standby.whole()].flatMap(
         (status) => status.members ?? [],
       );
@@ -130,10 +130,10 @@ export class TwoSites {
   async close(): Promise<void> {
     const kept = process.env['SITES_LOGS'];
     for (const { relay } of [this.active, this.standby]) relay.close();
-    for (const [index, box] of this.#boxes.entries()) {
-      for (const log of kept ? globSync('**/*.log', { cwd: box.data }) : [])
-        cpSync(join(box.data, log), join(kept!, String(index), log));
-      await box.close();
+    for (const [index, runtime] of this.#runtimes.entries()) {
+      for (const log of kept ? globSync('**/*.log', { cwd: runtime.data }) : [])
+        cpSync(join(runtime.data, log), join(kept!, String(index), log));
+      await runtime.close();
     }
   }
 }

@@ -8,7 +8,7 @@ import type { RequestHandler } from 'express';
 /**
  * Each of a review's two objects may have 20,000 values (review/size.ts). Real ones have hundreds.
  */
-export const MOST_VALUES_OF_A_REVIEW = 100_000;
+export const MAX_VALUES_OF_A_REVIEW = 100_000;
 /** Bodies up to this size never wait. */
 const SMALL_BYTES = 64 * 1024;
 /** The total size of the larger bodies that may be in memory at a time. */
@@ -24,8 +24,8 @@ const [QUOTE, BACKSLASH, COMMA, LIST, MAP] = [...'"\\,[{'].map((it) => it.charCo
 
 /** The `verify` option of express.json. @throws TooManyValuesError */
 export function verifyValues(_request: unknown, _response: unknown, body: Buffer): void {
-  if (!hasMoreValues(body, MOST_VALUES_OF_A_REVIEW)) return;
-  throw new TooManyValuesError(`the body has more than ${MOST_VALUES_OF_A_REVIEW} values`);
+  if (!hasMoreValues(body, MAX_VALUES_OF_A_REVIEW)) return;
+  throw new TooManyValuesError(`the body has more than ${MAX_VALUES_OF_A_REVIEW} values`);
 }
 
 /** Estimates the number of JSON values by counting `,`, `[` and `{` outside strings. */

@@ -20,7 +20,7 @@ import {
 } from '@radondb/api/gtid';
 import { BackupError } from '@radondb/backup';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
-import { currentPrimaryship, noOpsOf, type Primaryship } from '../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm, noOpsOf, type PrimaryTerm } from '../../ha/core/cluster-log.ts';
 import type { MemberContext, Needs } from '../../ha/member/context.ts';
 import { readWatermark } from '../../ha/member/primary/watermark.ts';
 import { noOpsDue } from '../../ha/member/replication/no-ops.ts';
@@ -81,16 +81,16 @@ export async function checkBackup(
   context: Needs<'clock' | 'cluster' | 'config' | 'health' | 'lease' | 'primaryState' | 'server'>,
   { clusterId, donor, gtids }: BackupCheckRequest,
 ): Promise<BackupCheck> {
-  const primaryship = requirePrimary(context, clusterId);
+  const primaryTerm = requirePrimary(context, clusterId);
   const watermark = await readWatermark(context);
-  const isSameEpoch = requirePrimary(context, clusterId).epoch === primaryship.epoch;
+  const isSameEpoch = requirePrimary(context, clusterId).epoch === primaryTerm.epoch;
   // A comparison can end while the donor is being copied.
   const { member, election } = context.config;
   const differs = donor !== member && election?.differing?.includes(donor) === true;
   return {
     verdict: differs
       ? 'void'
-      : settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
+      : settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryTerm),
     donorNeeded: donor === member && isBeingCloned(context, member),
   };
 }
@@ -98,17 +98,17 @@ export async function checkBackup(
 function requirePrimary(
   context: Needs<'cluster' | 'config' | 'primaryState' | 'server'>,
   clusterId: string,
-): Primaryship {
+): PrimaryTerm {
   const { cluster, config } = context;
   if (clusterId !== config.clusterId) {
     const problem = `The cluster moved from timeline ${clusterId} to ${config.clusterId}`;
     throw new BackupError('TimelineEnded', problem);
   }
-  const primaryship = currentPrimaryship(cluster.state);
+  const primaryTerm = currentPrimaryTerm(cluster.state);
   const isOpen = cluster.state.phase === 'open' && servingEpoch(context) !== null;
-  if (primaryship?.primary === config.member && isOpen) return primaryship;
+  if (primaryTerm?.primary === config.member && isOpen) return primaryTerm;
   throw new NotPrimaryError(
-    primaryship?.primary === config.member ? null : (primaryship?.primary ?? null),
+    primaryTerm?.primary === config.member ? null : (primaryTerm?.primary ?? null),
   );
 }
 

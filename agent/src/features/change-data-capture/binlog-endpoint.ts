@@ -17,7 +17,7 @@ import {
   withProgress,
   withRefusal,
 } from '../../ha/core/binlog-consumers.ts';
-import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../ha/core/cluster-log.ts';
 import { readConsumers, writeConsumers } from '../../ha/disk/binlog-consumers-file.ts';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
@@ -80,7 +80,7 @@ export const copyBinlogConsumers: BackgroundTask = {
   runsOn: 'replica',
   async run(signal, { config, view, peers }) {
     for (; ; await tickOrThrow(COPY_EVERY_MS, signal)) {
-      const primary = currentPrimaryship(view.cluster())?.primary;
+      const primary = currentPrimaryTerm(view.cluster())?.primary;
       if (config.binlogEndpoint !== true) await writeConsumers(config.directory, []);
       else if (primary !== undefined) {
         const options = { timeoutMs: COPY_EVERY_MS, signal };

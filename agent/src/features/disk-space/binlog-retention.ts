@@ -18,7 +18,7 @@ import {
   replicatingMembers,
 } from '../../ha/core/binlog-purge.ts';
 import { retainedAfter } from '../../ha/core/clone.ts';
-import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../ha/core/cluster-log.ts';
 import { type FillingSpace, lowBelowBytes } from '../../ha/core/disk-space.ts';
 import { FillRate } from '../../ha/core/fill-rate.ts';
 import { readConsumers } from '../../ha/disk/binlog-consumers-file.ts';
@@ -33,7 +33,7 @@ const INTERVAL_MS = 2_000;
 const SHORT_INTERVAL_MS = 500;
 const SHORT_FACTOR = 4;
 /** A purge blocks the rotation of the binlog, so each one is kept short. */
-const MOST_FILES = 16;
+const MAX_FILES = 16;
 const PURGE_MS = 60_000;
 const WARN_FOR_MS = 3_600_000;
 const SPARE_STREAMS_MS = 60_000;
@@ -104,7 +104,7 @@ async function purge(
   const isQuiet = view.observation()?.semiSync.waitSessions === 0;
   const kept = isDiskAtRisk(space) && isQuiet ? 1 : 2;
   const input = {
-    files: await closedFiles(binlogs, all.slice(0, Math.min(MOST_FILES, all.length - kept) + 1)),
+    files: await closedFiles(binlogs, all.slice(0, Math.min(MAX_FILES, all.length - kept) + 1)),
     totalBytes: all.reduce((sum, { bytes }) => sum + bytes, 0),
     retention,
     space,
@@ -176,7 +176,7 @@ async function consumersOf(
     if (name !== config.member) has.set(name, retainedAfter(view.health(name)?.health));
   if (state.site?.role === 'active' && config.sites !== undefined)
     has.set('the standby site', view.peerSite()?.status.executed);
-  if (isArchiving(config, state) && currentPrimaryship(state) !== null)
+  if (isArchiving(config, state) && currentPrimaryTerm(state) !== null)
     has.set('the archive', (await primaryArchive(context, signal))?.archived);
   // Without a running endpoint, as on a standby site, nothing else expires the list.
   const known = config.binlogEndpoint === true ? await readConsumers(config.directory) : [];

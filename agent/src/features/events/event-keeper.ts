@@ -6,7 +6,7 @@
  * events that predate the table).
  */
 import type { EventState, EventStatus } from '@radondb/api/agent-protocol';
-import { isPassing, type WriteSession } from '@radondb/mysql/accounts';
+import { isTransient, type WriteSession } from '@radondb/mysql/accounts';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import {
   createRecordTable,
@@ -143,7 +143,7 @@ export class EventKeeper {
       await this.#sources.write(async (session) => await setStatus(session, event, status));
       return null;
     } catch (error) {
-      if (!(error instanceof MysqlStatementError) || isPassing(error.errno)) throw error;
+      if (!(error instanceof MysqlStatementError) || isTransient(error.errno)) throw error;
       return error.message;
     }
   }

@@ -1,7 +1,7 @@
 /** Keeps scheduled events enabled or disabled, as their owners left them, on every new primary. */
 import type { Finding } from '@radondb/api';
 import { escapeControls } from '@radondb/api/logs';
-import { isPassing, type WriteSession } from '@radondb/mysql/accounts';
+import { isTransient, type WriteSession } from '@radondb/mysql/accounts';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import { nameList, tickOrThrow } from '@radondb/runtime';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
@@ -28,7 +28,7 @@ export const eventStatus: BackgroundTask = {
         context.setFindings([...findingsOf(unrestored), ...held]);
       } catch (error) {
         // A client holds a lock, or the disk is full and the server is read-only.
-        if (!(error instanceof MysqlStatementError && isPassing(error.errno))) throw error;
+        if (!(error instanceof MysqlStatementError && isTransient(error.errno))) throw error;
       }
       await tickOrThrow(INTERVAL_MS, signal);
     }

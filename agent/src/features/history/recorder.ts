@@ -2,7 +2,7 @@
 import { endOf, LONGEST_SAMPLE_MS, MINUTE_MS, type ServerEvent } from '@radondb/api/history';
 import { messageOf } from '@radondb/runtime';
 import { procFileReader } from '@radondb/runtime/files';
-import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../ha/core/cluster-log.ts';
 import type { TaskContext } from '../../tasks/task.ts';
 import { Sampler } from './sampler.ts';
 import type { HistoryWriter } from './writer.ts';
@@ -50,7 +50,7 @@ export class Recorder {
     if (view.observation() === null || isQuiet) return;
     const role = view.role();
     // The lead of a standby site or of a migration stands for its primary.
-    const isElected = currentPrimaryship(view.cluster())?.primary === config.member;
+    const isElected = currentPrimaryTerm(view.cluster())?.primary === config.member;
     this.#isPrimary = isElected || (this.#isPrimary && role?.name !== 'replica');
     try {
       const period = {

@@ -8,11 +8,11 @@ import { classifyStatement } from './statement-class.ts';
 import { clientOf, type GeneralRow, isAgent, textOf, timeOf, wholeText } from './table-row.ts';
 
 /** MySQL cuts a statement to the size of a MEDIUMBLOB. */
-const MOST_BYTES = 2 ** 24 - 1;
+const MAX_BYTES = 2 ** 24 - 1;
 /** The second size fits into a record even if every byte is escaped. */
 const PART_BYTES = { usual: 12_000, escaped: 2_000 };
 const NO_STATEMENT = /^(?:Connect|Change user|Quit|Close stmt|Reset stmt|Long Data|Fetch)$/;
-const MOST_SESSIONS = 10_000;
+const MAX_SESSIONS = 10_000;
 
 export class AccountLog {
   #accounts: AuditedAccounts = { byUser: new Map(), isPlainMode: false };
@@ -38,7 +38,7 @@ export class AccountLog {
     const account = this.accountOf(row);
     if (account === undefined && isAgent(row)) this.#agentRow = row;
     if (account === undefined) return undefined;
-    if (this.#plain.size > MOST_SESSIONS) this.#plain.clear();
+    if (this.#plain.size > MAX_SESSIONS) this.#plain.clear();
     if (/^(?:Connect|Quit)$/.test(row.command) || row.isCut || /sql_mode/i.test(row.text))
       this.#plain.delete(row.connectionId);
     if (row.command === 'Connect' && this.#accounts.isPlainMode) this.#plain.add(row.connectionId);
@@ -51,7 +51,7 @@ export class AccountLog {
     const isPlainMode = this.#plain.has(row.connectionId);
     const isMasked = !account.hasValues || hasSecret(sql);
     const text = isMasked ? maskValues(sql, { isPlainMode, keepsNumbers: account.hasValues }) : sql;
-    const isCut = sql.length >= MOST_BYTES || (row.isCut && row.whole === undefined);
+    const isCut = sql.length >= MAX_BYTES || (row.isCut && row.whole === undefined);
     // A session can shift its rows with an odd time zone, but not the agent's rows before them.
     const earliestMs = this.#agentRow === null ? 0 : timeOf(this.#agentRow, writtenAtMs);
     const record = {

@@ -3,7 +3,7 @@ import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { endSessions, listSessions } from '@radondb/mysql/accounts';
 import type { Session } from '@radondb/mysql/client';
 import { tickOrThrow } from '@radondb/runtime';
-import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../ha/core/cluster-log.ts';
 import { isStandby } from '../../ha/core/site.ts';
 import type { MemberView } from '../../ha/member-view.ts';
 import { ignoreServerDown } from '../../tasks/server-down.ts';
@@ -98,7 +98,7 @@ export function expectation(
     return lagMs > LINGER_MS / 2 || !containsGtids(executed, parseGtidSet(awaited));
   };
   return ({ isOn, hasPolicyTable }) => {
-    const name = currentPrimaryship(view.cluster())?.primary ?? member;
+    const name = currentPrimaryTerm(view.cluster())?.primary ?? member;
     const heard = name === member ? undefined : view.health(name);
     const primary = heard?.health;
     const site = isStandby(view.cluster()) ? view.peerSite() : undefined;

@@ -3,7 +3,7 @@ import type { Session } from '@radondb/mysql/client';
 import { IS_CLIENT, IS_COMMITTING } from '../../ha/mysqld/sql/disk-writers.ts';
 import { isPlainWrite, type MemorySample } from './core/memory-usage.ts';
 
-const MOST_SESSIONS = 256;
+const MAX_SESSIONS = 256;
 
 const bytesOf = (
   instrument: string,
@@ -27,7 +27,7 @@ const SESSIONS = `SELECT id, os_id, statement, state, total, running,
         AND NOT PROCESSLIST_STATE <=> 'Sending to client' AS running
     FROM performance_schema.threads WHERE ${IS_CLIENT} AND NOT ${IS_COMMITTING}
     HAVING running OR total > 8000000
-    ORDER BY running OR total > 64000000 DESC, total DESC LIMIT ${MOST_SESSIONS}) largest`;
+    ORDER BY running OR total > 64000000 DESC, total DESC LIMIT ${MAX_SESSIONS}) largest`;
 
 const COUNTED = `SELECT SUM(POOL_SIZE - FREE_BUFFERS) * @@innodb_page_size
     + (SELECT SUM(TOTAL_MEMORY) FROM performance_schema.threads WHERE TYPE = 'FOREGROUND') AS bytes

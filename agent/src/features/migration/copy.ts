@@ -6,7 +6,7 @@ import type {
   MigrationSettings,
   SourceCheck,
 } from '@radondb/api/agent-protocol';
-import { MOST_LISTED, selectionKey } from '@radondb/api/v1';
+import { MAX_LISTED, selectionKey } from '@radondb/api/v1';
 import { applierAccounts, importAccounts } from '@radondb/migration/accounts';
 import { DROP_CHECKPOINTS } from '@radondb/migration/checkpoints';
 import type { MigrationInput } from '@radondb/migration/worker';
@@ -108,7 +108,7 @@ async function passesCheck(
   };
   const { findings } = await startWorker<SourceCheck>('migration', input, { signal }).done;
   const warnings = findings.filter(({ severity }) => severity === 'warning');
-  migration.activityReporter()({ warnings: warnings.slice(0, MOST_LISTED).map(describeFinding) });
+  migration.activityReporter()({ warnings: warnings.slice(0, MAX_LISTED).map(describeFinding) });
   migration.recordProblem(problemOfCheck(findings));
   if (migration.problem !== null) return false;
   // A member without any GTID counts as having no data.
@@ -133,7 +133,7 @@ async function copy(
       log.warn({ cause: message.note }, 'the copy repeats part of its work');
       notes.add(`CopyRepeated: ${message.note}`);
       reportActivity({
-        warnings: [...[...notes].slice(-MAX_NOTES), ...checked].slice(0, MOST_LISTED),
+        warnings: [...[...notes].slice(-MAX_NOTES), ...checked].slice(0, MAX_LISTED),
       });
       return;
     }

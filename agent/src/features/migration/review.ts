@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { MigrationProblem, MigrationSettings, SourceCheck } from '@radondb/api/agent-protocol';
-import { MOST_LISTED } from '@radondb/api/v1';
+import { MAX_LISTED } from '@radondb/api/v1';
 import { readAccountsWithoutLogin } from '@radondb/migration/accounts';
 import { checkSettings } from '@radondb/migration/check';
 import type { MigrationInput } from '@radondb/migration/worker';
@@ -49,8 +49,8 @@ export class SourceReview {
       (source) => readAccountsWithoutLogin(source, target, user),
       signal,
     );
-    const more = lost.length - MOST_LISTED;
-    const listed = more > 0 ? [...lost.slice(0, MOST_LISTED), `${more} more`] : lost;
+    const more = lost.length - MAX_LISTED;
+    const listed = more > 0 ? [...lost.slice(0, MAX_LISTED), `${more} more`] : lost;
     migration.activityReporter()({ accountsWithoutLogin: listed });
     this.#problem = problemOfCheck(findings);
     this.#dueMs = clock.monotonicMs() + EVERY_MS;
@@ -71,7 +71,7 @@ export class SourceReview {
         const warnings = findings.filter(({ severity }) => severity === 'warning');
         // Without a version, the source could not be read.
         if (version === '') this.#warned = null;
-        else reportActivity({ warnings: warnings.slice(0, MOST_LISTED).map(describeFinding) });
+        else reportActivity({ warnings: warnings.slice(0, MAX_LISTED).map(describeFinding) });
       })
       .catch((error: unknown) => {
         if (!signal.aborted) log.warn({ error: messageOf(error) }, 'cannot check the source again');

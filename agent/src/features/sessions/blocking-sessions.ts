@@ -11,7 +11,7 @@ import { ApplierProgress, blockerStep } from './core/blocked-applier.ts';
 const ROUND_MS = 500;
 const QUERY_MS = 10_000;
 const REPORT_FOR_MS = 3_600_000;
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 export const blockingSessions: BackgroundTask = {
   name: 'blocking-sessions',
@@ -100,7 +100,7 @@ function findingsOf(blocking: readonly Blocker[], ended: readonly Blocker[]): re
 
 function describe(blockers: readonly Blocker[]): string {
   const named = blockers
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map(({ id, user, host, lock }) => `session ${id} (${user}@${host}, ${lock})`);
   const more = blockers.length - named.length;
   return `${named.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;

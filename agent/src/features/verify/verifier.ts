@@ -16,7 +16,7 @@ import { type Named, printable } from '@radondb/mysql/sql';
 import { type Clock, type Logger, pause } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import type { AddressBook } from '../../ha/cluster/address-book.ts';
-import { currentPrimaryship, readersOf } from '../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm, readersOf } from '../../ha/core/cluster-log.ts';
 import { upstreamOf } from '../../ha/core/site.ts';
 import type { MemberView } from '../../ha/member-view.ts';
 import { verifyAccount } from '../../ha/mysqld/accounts/verify-account.ts';
@@ -122,7 +122,7 @@ export class Verifier {
   /** The epoch in which the other members replicate from this one, or null. */
   #epoch(): number | null {
     const state = this.#parts.view.cluster();
-    const isSource = currentPrimaryship(state)?.primary === this.#parts.config.member;
+    const isSource = currentPrimaryTerm(state)?.primary === this.#parts.config.member;
     return isSource && state.phase === 'open' ? state.epoch : null;
   }
 

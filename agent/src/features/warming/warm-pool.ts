@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { HotTable } from '@radondb/api/agent-protocol';
 import type { Session } from '@radondb/mysql/client';
 import { messageOf, tickOrThrow } from '@radondb/runtime';
-import { currentPrimaryship } from '../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../ha/core/cluster-log.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
 import { pauseMsAfter, surveyPauseMs } from './core/warming.ts';
 import { WARMING_SESSION } from './survey.ts';
@@ -47,7 +47,7 @@ export const warmPool: BackgroundTask = {
 function primaryToFollow({ config, view }: TaskContext): string | null {
   const { member, election, warmReplicas } = config;
   const state = view.cluster();
-  const primary = currentPrimaryship(state)?.primary ?? null;
+  const primary = currentPrimaryTerm(state)?.primary ?? null;
   const isPromotable =
     state.config.voters.includes(member) && !election?.nonPromotable.includes(member);
   return warmReplicas === true && isPromotable && primary !== member ? primary : null;

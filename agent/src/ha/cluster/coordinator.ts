@@ -8,7 +8,7 @@ import { aborted, assertNever } from '@radondb/runtime';
 import { choosePrimary } from '../core/choose.ts';
 import {
   type ClusterEntry,
-  currentPrimaryship,
+  currentPrimaryTerm,
   quorumOf,
   type RecoveredHistory,
 } from '../core/cluster-log.ts';
@@ -147,7 +147,7 @@ export class Coordinator {
   #isSteady({ role, leader }: RaftStatus): boolean {
     const { cluster, config, health } = this.#deps;
     const { phase, epoch } = cluster.state;
-    const primary = currentPrimaryship(cluster.state)?.primary ?? '';
+    const primary = currentPrimaryTerm(cluster.state)?.primary ?? '';
     const report = health.of(primary)?.health;
     const leaderName =
       role === 'leader' ? config.member : config.peers.find((p) => p.raftId === leader)?.name;
@@ -258,7 +258,7 @@ export class Coordinator {
       // Use the time of the report, because the member may have died since.
       if (report?.health.clones) this.#clonedAtMs = Math.max(this.#clonedAtMs, report.heardAtMs);
     }
-    const elected = health.of(currentPrimaryship(cluster.state)?.primary ?? '');
+    const elected = health.of(currentPrimaryTerm(cluster.state)?.primary ?? '');
     if (elected !== null && isPromotionProgressing(elected.health))
       this.#progressedAtMs = elected.heardAtMs;
     const promises = this.#collection?.fresh(now) ?? [];
@@ -363,7 +363,7 @@ export class Coordinator {
     const stop = isStopped ? lastStop : clusterStopOf(cluster.state, health, atMs);
     const { reason, faster } = decision;
     const cause = stop ? STOPPED : decision.cause;
-    const outageMs = health.outageMs(currentPrimaryship(cluster.state)?.primary ?? '', epoch);
+    const outageMs = health.outageMs(currentPrimaryTerm(cluster.state)?.primary ?? '', epoch);
     // The first election of a cluster is not a failover.
     log[epoch === 0 || stop ? 'info' : 'warn']({ epoch: epoch + 1, cause }, 'starting an election');
     await this.#propose({

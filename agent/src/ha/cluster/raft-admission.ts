@@ -10,7 +10,7 @@ export interface RaftCaller {
 type Rule = (caller: RaftCaller) => Promise<boolean>;
 
 /** Lets the agent decide who may connect to raft, which is opened before the agent exists. */
-export class RaftGate {
+export class RaftAdmission {
   /** Identifies this process to its peers, in raft and in API calls. */
   readonly instance: string;
   /** Connections wait until this is called. */

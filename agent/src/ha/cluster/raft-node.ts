@@ -8,7 +8,7 @@ import type { Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
 import { moveRaftToEvidence } from '../mysqld/files/pre-recovery-disk.ts';
-import type { RaftGate } from './raft-admission.ts';
+import type { RaftAdmission } from './raft-admission.ts';
 
 /**
  * @param config its `peers` follow the cluster log, which identifies members that join
@@ -27,14 +27,14 @@ export async function openRaft(
     lookup,
     tls,
     onTick,
-    gate,
+    admission,
   }: {
     readonly mayBegin: boolean;
     readonly logger: Logger;
     readonly lookup?: LookupFunction;
     readonly tls: TlsFiles;
     readonly onTick?: () => void;
-    readonly gate?: RaftGate;
+    readonly admission?: RaftAdmission;
   },
 ): Promise<Raft> {
   const log = await openLog(config, logger);
@@ -50,9 +50,9 @@ export async function openRaft(
     ...outgoingAddress(config.listen.raft),
     ...(lookup === undefined ? {} : { lookup }),
     tls: { ...tls.current(), checkPeer },
-    ...(gate && { admit: gate.admit, instance: gate.instance }),
+    ...(admission && { admit: admission.admit, instance: admission.instance }),
   });
-  if (gate) gate.disconnect = (id) => transport.disconnect(id, { except: '' });
+  if (admission) admission.disconnect = (id) => transport.disconnect(id, { except: '' });
   const reload = (): void => transport.reloadTls({ ...tls.current(), checkPeer });
   tls.onChange(reload);
   // The files may have changed while the port was being opened.

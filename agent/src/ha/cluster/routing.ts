@@ -2,7 +2,7 @@
 import type { Route, RouteTarget } from '@radondb/api';
 import type { PeerConfig } from '../../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
-import { currentPrimaryship } from '../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../core/cluster-log.ts';
 import { PAUSE_LIMITS } from '../core/pause.ts';
 import type { HealthTable } from './health-table.ts';
 
@@ -39,7 +39,7 @@ export function routeOf(view: {
   readonly activeSite?: string | undefined;
 }): Route {
   const { state, peers, health, nowMs, lateMs = 0, activeSite } = view;
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   const target = (name: string): RouteTarget | null => {
     const peer = peers.find((p) => p.name === name);
     if (peer === undefined) return null;

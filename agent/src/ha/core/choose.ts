@@ -20,7 +20,7 @@ import {
   failedPromotions,
   lastOpened,
   noOpsOf,
-  type Primaryship,
+  type PrimaryTerm,
   quorumOf,
 } from './cluster-log.ts';
 import { beyond, unsentGtids } from './content.ts';
@@ -58,7 +58,7 @@ export interface ChoosePreferences {
 const NO_PREFERENCES: ChoosePreferences = { prefer: null, only: null };
 
 /** h of I4: the newest epoch whose writes a member holds, or else the last opened epoch. */
-export function historyOf(state: ClusterState, promises: readonly Promised[]): Primaryship | null {
+export function historyOf(state: ClusterState, promises: readonly Promised[]): PrimaryTerm | null {
   return historiesOf(state, promises)[0] ?? null;
 }
 
@@ -70,7 +70,7 @@ export function historyOf(state: ClusterState, promises: readonly Promised[]): P
 function historiesOf(
   state: ClusterState,
   promises: readonly Promised[],
-): readonly (Primaryship | null)[] {
+): readonly (PrimaryTerm | null)[] {
   const last = lastOpened(state);
   // A site that is being promoted continues the history that it has followed.
   const writer = state.site?.writer;
@@ -80,12 +80,12 @@ function historiesOf(
   return opened === null && held.length > 0 ? held.toReversed() : [...held.toReversed(), opened];
 }
 
-function hasWritesOf(p: Primaryship, content: GtidSet): boolean {
+function hasWritesOf(p: PrimaryTerm, content: GtidSet): boolean {
   return !isEmptyGtids(subtractGtids(gtidsOfUuid(content, p.uuid), parseGtidSet(p.base)));
 }
 
 /** The diverged (void) transactions of `content`: those outside the surviving history (I4). */
-export function voidContent(content: GtidSet, history: Primaryship | null): GtidSet {
+export function voidContent(content: GtidSet, history: PrimaryTerm | null): GtidSet {
   return history === null ? content : beyond(content, history);
 }
 
@@ -280,7 +280,7 @@ function chooseWithoutDiverged(
 
 /** Finds each voter's void transactions, and the voters that have every valid one and no void. */
 function compareWithHistory(
-  history: Primaryship | null,
+  history: PrimaryTerm | null,
   voters: readonly Promised[],
   floor: GtidSet | null,
 ): {

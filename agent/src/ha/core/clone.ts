@@ -9,7 +9,7 @@ import {
 } from '@radondb/api';
 import { matchesPrimary } from '@radondb/api/agent-protocol';
 import { diskFaultOf } from '@radondb/api/status';
-import { currentPrimaryship, type Primaryship } from './cluster-log.ts';
+import { currentPrimaryTerm, type PrimaryTerm } from './cluster-log.ts';
 import { beyond } from './content.ts';
 import type { MemberStep, MemberView } from './member-step.ts';
 
@@ -24,7 +24,7 @@ const IMPAIRMENTS: readonly string[] = ['DataSound', 'DiskSpace'];
  */
 export function chooseCloneDonor(
   voters: readonly MemberReport[],
-  { primary, epoch }: Pick<Primaryship, 'primary' | 'epoch'>,
+  { primary, epoch }: Pick<PrimaryTerm, 'primary' | 'epoch'>,
   own: { readonly series: string | undefined; readonly differing: readonly string[] },
 ): string {
   const lagOf = ({ mysql }: MemberReport): number => mysql?.lagMs ?? Number.POSITIVE_INFINITY;
@@ -53,13 +53,13 @@ export function chooseCloneDonor(
  */
 export function whyDiscardCopy(
   executed: GtidSet,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   purged: GtidSet,
 ): string | null {
-  const void_ = beyond(executed, primaryship);
+  const void_ = beyond(executed, primaryTerm);
   if (!isEmptyGtids(void_)) return `the copy has errant transactions ${void_}`;
   if (containsGtids(executed, purged)) return null;
-  return `${primaryship.primary} no longer has the binlogs that the copy needs`;
+  return `${primaryTerm.primary} no longer has the binlogs that the copy needs`;
 }
 
 /** The transactions that a member needs no binlogs of. Its old data can be ahead of its copy. */
@@ -89,9 +89,9 @@ export function countsAsCloning({ stage, usesOldData }: CopyView, reseed: string
 export function stepDuringCopy(step: MemberStep, view: MemberView, copy: CopyView): MemberStep {
   if (['promise', 'fence', 'kill', 'refuse'].includes(step.do)) return step;
   const { why, stage } = copy;
-  const current = currentPrimaryship(view.state);
+  const current = currentPrimaryTerm(view.state);
   if (current?.epoch === view.promise && (stage === 'failed' || copy.approvedIn === current.epoch))
-    return { do: 'reseed', primaryship: current, why };
+    return { do: 'reseed', primaryTerm: current, why };
   const wait = { do: 'rest', state: 'cloning', why } as const;
   // The old data has turned out to be unusable, and this step stops its mysqld.
   if (step.do === 'reseed') return view.server === 'down' ? wait : step;

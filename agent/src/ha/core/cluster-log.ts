@@ -158,7 +158,7 @@ export type ClusterEntry =
   | SiteEntry;
 
 /** One member's term as primary. `barrier` is null until the epoch opens. */
-export interface Primaryship {
+export interface PrimaryTerm {
   readonly epoch: number;
   readonly primary: string;
   readonly uuid: string;
@@ -192,8 +192,8 @@ export interface ClusterState {
   } | null;
   /** The revoke of the current epoch. */
   readonly revoke: RevokeEntry | null;
-  /** The last opened primaryship and all later ones, oldest first. I4 needs no others. */
-  readonly lineage: readonly Primaryship[];
+  /** The last opened primary term and all later ones, oldest first. I4 needs no others. */
+  readonly lineage: readonly PrimaryTerm[];
   /** The newest last; at most FAILOVERS_KEPT. */
   readonly failovers: readonly FailoverRecord[];
   /** The newest last. They are only reported. */
@@ -254,13 +254,13 @@ export function delayOf(state: ClusterState, member: string): number {
   return readersOf(state).find(({ name }) => name === member)?.delaySeconds ?? 0;
 }
 
-/** The primaryship of the current epoch, once elected. */
-export function currentPrimaryship(state: ClusterState): Primaryship | null {
+/** The primary term of the current epoch, once elected. */
+export function currentPrimaryTerm(state: ClusterState): PrimaryTerm | null {
   const last = state.lineage.at(-1);
   return last !== undefined && last.epoch === state.epoch ? last : null;
 }
 
-export function lastOpened(state: ClusterState): Primaryship | null {
+export function lastOpened(state: ClusterState): PrimaryTerm | null {
   return state.lineage.findLast((p) => p.barrier !== null) ?? null;
 }
 
@@ -400,7 +400,7 @@ function open(state: ClusterState, entry: OpenEntry): ApplyResult {
     return refused(state, `open ${entry.epoch} in epoch ${state.epoch}`);
   if (entry.interruption && state.phase === 'open')
     return { applied: true, state: withGap(state, entry.interruption) };
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   if (state.phase !== 'elected' || current === null) {
     return refused(state, `epoch ${entry.epoch} is ${state.phase}, not elected`);
   }
@@ -441,7 +441,7 @@ function afterMigration(opened: ClusterState): ClusterState {
   return { ...state, revoke, migrated: { ...migrated, ...lost } };
 }
 
-function ledBy(site: SiteState | undefined): Pick<Primaryship, 'writer'> {
+function ledBy(site: SiteState | undefined): Pick<PrimaryTerm, 'writer'> {
   return site?.role === 'standby' && site.writer !== null ? { writer: site.writer } : {};
 }
 
@@ -468,7 +468,7 @@ function members(state: ClusterState, entry: MembersEntry): ApplyResult {
   const moved = [...before, ...after].filter((v) => !(before.has(v) && after.has(v)));
   if (moved.length > 1 || after.size !== entry.voters.length)
     return refused(state, `more than one voter changes: ${moved.join(', ')}`);
-  const primary = currentPrimaryship(state)?.primary ?? '';
+  const primary = currentPrimaryTerm(state)?.primary ?? '';
   if (!after.has(primary)) return refused(state, `${primary} is primary and cannot leave`);
   const n = entry.voters.length;
   if (n === 0 || entry.w < acknowledgementsFor(n)) {

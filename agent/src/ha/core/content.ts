@@ -9,7 +9,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
-import type { Primaryship } from './cluster-log.ts';
+import type { PrimaryTerm } from './cluster-log.ts';
 import { type History, outsideOf } from './history.ts';
 
 export interface Held {
@@ -27,10 +27,10 @@ export type FollowPlan =
   /** Void transactions are in the storage engine or the binlog. */
   | { readonly kind: 'reseed'; readonly void_: GtidSet };
 
-/** The transactions of `content` outside the history of `primaryship`, except for no-ops. */
-export function beyond(content: GtidSet, primaryship: Primaryship): GtidSet {
-  const outside = outsideOf(primaryship.writer ?? primaryship, content);
-  return subtractGtids(outside, parseGtidSet(primaryship.noOps ?? ''));
+/** The transactions of `content` outside the history of `primaryTerm`, except for no-ops. */
+export function beyond(content: GtidSet, primaryTerm: PrimaryTerm): GtidSet {
+  const outside = outsideOf(primaryTerm.writer ?? primaryTerm, content);
+  return subtractGtids(outside, parseGtidSet(primaryTerm.noOps ?? ''));
 }
 
 /**
@@ -38,8 +38,8 @@ export function beyond(content: GtidSet, primaryship: Primaryship): GtidSet {
  * binlog whose Previous_gtids the replica has, and that set can omit the end of an XA transaction
  * (docs/design/mysql-facts.md). Acknowledging a later binlog position acknowledged them too.
  */
-export function unsentGtids(content: GtidSet, primaryship: Primaryship): GtidSet {
-  const history: History = primaryship.writer ?? primaryship;
+export function unsentGtids(content: GtidSet, primaryTerm: PrimaryTerm): GtidSet {
+  const history: History = primaryTerm.writer ?? primaryTerm;
   const base = parseGtidSet(history.base);
   const written = subtractGtids(gtidsOfUuid(content, history.uuid), base);
   if (isEmptyGtids(written)) return written;
@@ -47,10 +47,10 @@ export function unsentGtids(content: GtidSet, primaryship: Primaryship): GtidSet
   return unionGtids(gapsOfUuid(content, history.uuid, base), subtractGtids(base, content));
 }
 
-export function planFollow(held: Held, primaryship: Primaryship): FollowPlan {
-  const wrong = beyond(held.kept, primaryship);
+export function planFollow(held: Held, primaryTerm: PrimaryTerm): FollowPlan {
+  const wrong = beyond(held.kept, primaryTerm);
   if (!isEmptyGtids(wrong)) return { kind: 'reseed', void_: wrong };
-  const waiting = beyond(subtractGtids(held.relayed, held.kept), primaryship);
+  const waiting = beyond(subtractGtids(held.relayed, held.kept), primaryTerm);
   if (isEmptyGtids(waiting)) return { kind: 'point' };
   // Includes this epoch's writes, which mysqld may acknowledge before its agent knows it (X13).
   const mustHold = subtractGtids(unionGtids(held.kept, held.relayed), waiting);
@@ -58,16 +58,16 @@ export function planFollow(held: Held, primaryship: Primaryship): FollowPlan {
 }
 
 /** The latest epoch in which a replica may have acknowledged the transactions that it drops. */
-export function lostIn(forgotten: GtidSet, primaryship: Primaryship): number {
-  const isOlder = containsGtids(parseGtidSet(primaryship.base), forgotten);
-  return isOlder ? primaryship.epoch - 1 : primaryship.epoch;
+export function lostIn(forgotten: GtidSet, primaryTerm: PrimaryTerm): number {
+  const isOlder = containsGtids(parseGtidSet(primaryTerm.base), forgotten);
+  return isOlder ? primaryTerm.epoch - 1 : primaryTerm.epoch;
 }
 
 /** I8: a voter that lost data in epoch x is intact again once it has executed base(e), e > x. */
 export function isWholeAgain(
   lostInEpoch: number,
   executed: GtidSet,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): boolean {
-  return primaryship.epoch > lostInEpoch && containsGtids(executed, parseGtidSet(primaryship.base));
+  return primaryTerm.epoch > lostInEpoch && containsGtids(executed, parseGtidSet(primaryTerm.base));
 }

@@ -6,7 +6,7 @@
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
 import { assertNever } from '@radondb/runtime';
 import { type Choice, choosePrimary, copierOf, type Promised } from './choose.ts';
-import { currentPrimaryship, lastOpened, quorumOf, wantedVoters } from './cluster-log.ts';
+import { currentPrimaryTerm, lastOpened, quorumOf, wantedVoters } from './cluster-log.ts';
 import { crashDelayMs } from './crash-delay.ts';
 import { withEstimates } from './estimates.ts';
 import { timeoutExtensionMs } from './lateness.ts';
@@ -241,7 +241,7 @@ function expectedSoon(view: LeaderView, withOld: boolean): readonly string[] {
 }
 
 function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecision {
-  const current = currentPrimaryship(view.state);
+  const current = currentPrimaryTerm(view.state);
   if (current === null) return PRIMARY_IS_UP;
   const name = current.primary;
   const sight = view.members.get(name);
@@ -279,7 +279,7 @@ function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecisio
 }
 
 function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {
-  const current = currentPrimaryship(view.state);
+  const current = currentPrimaryTerm(view.state);
   if (current === null) return PRIMARY_IS_UP;
   const name = current.primary;
   const sight = view.members.get(name);

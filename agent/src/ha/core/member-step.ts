@@ -5,9 +5,9 @@
 import type { MemberState } from '@radondb/api';
 import {
   type ClusterState,
-  currentPrimaryship,
+  currentPrimaryTerm,
   isReader,
-  type Primaryship,
+  type PrimaryTerm,
 } from './cluster-log.ts';
 import { isMigrating, isStandby, peerOf, upstreamOf } from './site.ts';
 
@@ -63,15 +63,15 @@ export type MemberStep =
   | { readonly do: 'initialise' }
   | { readonly do: 'start' }
   | { readonly do: 'refuse'; readonly epoch: number; readonly why: string }
-  | { readonly do: 'promote'; readonly primaryship: Primaryship }
-  | { readonly do: 'lead'; readonly primaryship: Primaryship }
+  | { readonly do: 'promote'; readonly primaryTerm: PrimaryTerm }
+  | { readonly do: 'lead'; readonly primaryTerm: PrimaryTerm }
   | { readonly do: 'propose-open'; readonly epoch: number }
   | { readonly do: 'let-clients-in'; readonly epoch: number }
-  | { readonly do: 'follow'; readonly primaryship: Primaryship }
-  | { readonly do: 'become-whole'; readonly primaryship: Primaryship }
-  | { readonly do: 'open-for-reads'; readonly primaryship: Primaryship }
-  | { readonly do: 'rewind'; readonly primaryship: Primaryship; readonly why: string }
-  | { readonly do: 'reseed'; readonly primaryship: Primaryship; readonly why: string }
+  | { readonly do: 'follow'; readonly primaryTerm: PrimaryTerm }
+  | { readonly do: 'become-whole'; readonly primaryTerm: PrimaryTerm }
+  | { readonly do: 'open-for-reads'; readonly primaryTerm: PrimaryTerm }
+  | { readonly do: 'rewind'; readonly primaryTerm: PrimaryTerm; readonly why: string }
+  | { readonly do: 'reseed'; readonly primaryTerm: PrimaryTerm; readonly why: string }
   | { readonly do: 'rest'; readonly state: MemberState; readonly why: string };
 
 /** Cloning starts before `open` only after this wait, when the barrier may need this member. */
@@ -94,7 +94,7 @@ export function nextMemberStep(view: MemberView): MemberStep {
   }
   if (!view.hasData) return withoutData(view);
   if (!view.caughtUp) return closedUntilCaughtUp(view);
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   if (current === null) return betweenEpochs(view);
   if (view.promise > state.epoch)
     return rest('closed', `waiting for the cluster log to reach epoch ${view.promise}`);
@@ -108,7 +108,7 @@ function withoutData(view: MemberView): MemberStep {
     if (view.caughtUp) return { do: 'initialise' };
     return rest('starting', 'waiting for the other members before initializing mysqld');
   }
-  const current = currentPrimaryship(view.state);
+  const current = currentPrimaryTerm(view.state);
   if (!view.caughtUp || current === null)
     return rest('down', 'no data; waiting for a primary to clone from');
   if (current.primary === view.self) {
@@ -119,7 +119,7 @@ function withoutData(view: MemberView): MemberStep {
   }
   if (!mayClone(view))
     return rest('down', 'no data; waiting for the primary to become available for a clone');
-  return { do: 'reseed', primaryship: current, why: 'no data on this disk' };
+  return { do: 'reseed', primaryTerm: current, why: 'no data on this disk' };
 }
 
 /** A lead needs no acknowledgement to open. */
@@ -148,7 +148,7 @@ function betweenEpochs(view: MemberView): MemberStep {
   return rest('closed', why);
 }
 
-function asPrimary(view: MemberView, current: Primaryship): MemberStep {
+function asPrimary(view: MemberView, current: PrimaryTerm): MemberStep {
   const { epoch } = current;
   if (view.refused === epoch)
     return rest('failed', `promotion failed in epoch ${epoch}; another election follows`);
@@ -157,7 +157,7 @@ function asPrimary(view: MemberView, current: Primaryship): MemberStep {
     if (view.inService === epoch) {
       return { do: 'refuse', epoch, why: 'its mysqld or agent exited during promotion' };
     }
-    return { do: 'promote', primaryship: current };
+    return { do: 'promote', primaryTerm: current };
   }
   if (view.prepared !== epoch)
     return rest('down', `its mysqld exited in epoch ${epoch}; another election follows`);
@@ -167,7 +167,7 @@ function asPrimary(view: MemberView, current: Primaryship): MemberStep {
 }
 
 /** D1: a lead is a replica of the other site, and is never made writable. */
-function asLead(view: MemberView, current: Primaryship): MemberStep {
+function asLead(view: MemberView, current: PrimaryTerm): MemberStep {
   const { epoch } = current;
   const { state } = view;
   if (view.refused === epoch)
@@ -180,19 +180,19 @@ function asLead(view: MemberView, current: Primaryship): MemberStep {
   const mayCopy = !isMigrating(state) || (current.base === '' && state.phase === 'elected');
   if (why !== null)
     return hasUpstream && mayCopy
-      ? { do: 'reseed', primaryship: current, why }
+      ? { do: 'reseed', primaryTerm: current, why }
       : { do: 'refuse', epoch, why };
   if (view.following !== epoch || view.server !== 'up')
-    return { do: 'follow', primaryship: current };
-  if (view.prepared !== epoch) return { do: 'lead', primaryship: current };
+    return { do: 'follow', primaryTerm: current };
+  if (view.prepared !== epoch) return { do: 'lead', primaryTerm: current };
   if (state.phase === 'elected') return { do: 'propose-open', epoch };
-  if (view.amnesiaSinceEpoch !== null) return { do: 'become-whole', primaryship: current };
-  if (!view.readable) return { do: 'open-for-reads', primaryship: current };
+  if (view.amnesiaSinceEpoch !== null) return { do: 'become-whole', primaryTerm: current };
+  if (!view.readable) return { do: 'open-for-reads', primaryTerm: current };
   const peer = peerOf(state);
   return rest('following', `${hasUpstream ? '' : 'not '}replicating from ${peer}`);
 }
 
-function asReplica(view: MemberView, current: Primaryship): MemberStep {
+function asReplica(view: MemberView, current: PrimaryTerm): MemberStep {
   const { epoch } = current;
   if (view.inService !== null && view.server !== 'down') {
     return { do: 'kill', why: `was primary of epoch ${view.inService} without a switchover` };
@@ -201,8 +201,8 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
     // Rewind before any start, which would commit the prepared transactions. It removes nothing of
     // base(e), so it need not wait for `open`.
     if (view.mayRewind && view.server === 'down')
-      return { do: 'rewind', primaryship: current, why: view.reseed };
-    if (mayClone(view)) return { do: 'reseed', primaryship: current, why: view.reseed };
+      return { do: 'rewind', primaryTerm: current, why: view.reseed };
+    if (mayClone(view)) return { do: 'reseed', primaryTerm: current, why: view.reseed };
     return rest('closed', `${view.reseed}; will clone when the primary is available`);
   }
   const othersSuffice = view.state.config.voters.length > 2;
@@ -216,13 +216,13 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
     return rest('down', `will start when ${current.primary} is the primary of epoch ${epoch}`);
   }
   if (view.following !== epoch || view.server !== 'up' || view.hasWrongReplicaSettings) {
-    return { do: 'follow', primaryship: current };
+    return { do: 'follow', primaryTerm: current };
   }
   // A reader never acknowledges, so it need not be intact. A delayed one would take hours.
   const lost = isReader(view.state, view.self) ? null : view.amnesiaSinceEpoch;
   // A later epoch's base suffices before `open`. If it never opens, this disk must count (X4).
   if (lost !== null && (view.state.phase === 'open' || epoch > lost))
-    return { do: 'become-whole', primaryship: current };
+    return { do: 'become-whole', primaryTerm: current };
   if (view.state.phase !== 'open') {
     return rest(
       'following',
@@ -231,7 +231,7 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
   }
   if (view.unsound !== null)
     return rest('catching-up', `${view.unsound}; will be rebuilt when no write depends on it`);
-  if (!view.readable) return { do: 'open-for-reads', primaryship: current };
+  if (!view.readable) return { do: 'open-for-reads', primaryTerm: current };
   return rest('following', `replicating from ${current.primary}`);
 }
 

@@ -7,7 +7,7 @@
  */
 import {
   type ClusterState,
-  currentPrimaryship,
+  currentPrimaryTerm,
   quorumOf,
   readersOf,
   wantedVoters,
@@ -123,7 +123,7 @@ function isReady(seen: ObservedMember | undefined): boolean {
 
 function primaryStep(view: MembershipView): MembershipStep | null {
   const { serves, state, self, members, waitsFor, actedOn, admitted, stuck } = view;
-  if (!serves || currentPrimaryship(state)?.primary !== self) return null;
+  if (!serves || currentPrimaryTerm(state)?.primary !== self) return null;
   const { config } = state;
   // Commits still wait for the last replica, and cutting it off can take a second.
   if (actedOn < config.version && config.w === 0) return { do: 'adopt', w: 0 };

@@ -3,7 +3,7 @@
  * now. The next election decides by I4 like any other, so a wrong estimate costs only time. Pure.
  */
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
-import { failedPromotions, type Primaryship, quorumOf } from './cluster-log.ts';
+import { failedPromotions, type PrimaryTerm, quorumOf } from './cluster-log.ts';
 import { hasCrashedTwice } from './crash-delay.ts';
 import type { LeaderView } from './leader-view.ts';
 import { isKnownToDiffer } from './roles.ts';
@@ -22,7 +22,7 @@ export interface Overtake {
 /** @param voters the reports of the reachable voters */
 export function overtake(
   view: LeaderView,
-  { primary, base }: Primaryship,
+  { primary, base }: PrimaryTerm,
   voters: readonly MemberHealth[],
 ): Overtake | null {
   const { state, phaseForMs } = view;

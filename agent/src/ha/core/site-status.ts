@@ -1,15 +1,15 @@
 /** Builds the status that a site reports to the other site from its cluster log. */
 import { formatGtidSet, parseGtidSet, unionGtids } from '@radondb/api';
 import type { SiteSettings, SiteStatus, SiteWriter } from '@radondb/api/agent-protocol';
-import { type ClusterState, currentPrimaryship, lastOpened } from './cluster-log.ts';
+import { type ClusterState, currentPrimaryTerm, lastOpened } from './cluster-log.ts';
 import { upstreamOf } from './site.ts';
 
 type WriterId = Pick<SiteWriter, 'clusterId' | 'term' | 'epoch'>;
 
-/** The open primaryship of an active site. Its base includes the barrier, so it is never empty. */
+/** The open primary term of an active site. Its base includes the barrier, so it is never empty. */
 export function writerOf(state: ClusterState): SiteWriter | null {
   const { site, clusterId, phase } = state;
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   if (site?.role !== 'active' || phase !== 'open' || current === null || clusterId === null)
     return null;
   const { epoch, uuid } = current;

@@ -10,7 +10,7 @@ import { anySignal } from '@radondb/runtime';
 import type { PodIdentity } from '../../config/pod-settings.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { OVERLAP_MS } from '../cluster/read-fallback.ts';
-import { type ClusterState, currentPrimaryship, delayOf } from '../core/cluster-log.ts';
+import { type ClusterState, currentPrimaryTerm, delayOf } from '../core/cluster-log.ts';
 import { type PodPatch, patchPod } from './patch-pod.ts';
 import { notReady } from './silent-pods.ts';
 import type { WriteService } from './write-service.ts';
@@ -34,7 +34,7 @@ export function rolesToWrite(
   route: Pick<Route, 'open' | 'epoch' | 'activeSite'>,
   isInWriteService: (member: string) => boolean = () => false,
 ): ReadonlyMap<string, PodRole> {
-  const primary = currentPrimaryship(state)?.primary;
+  const primary = currentPrimaryTerm(state)?.primary;
   const serves = route.open && route.epoch === state.epoch;
   if (state.phase !== 'open' || primary === undefined || !serves) return new Map();
   const names = primary === member ? state.config.voters : [member];
@@ -99,7 +99,7 @@ export async function keepPodRoles(options: {
   };
   const wantedNow = () =>
     rolesToWrite(cluster.state, member, routes.current(), options.isInWriteService);
-  const isPrimary = () => currentPrimaryship(cluster.state)?.primary === member;
+  const isPrimary = () => currentPrimaryTerm(cluster.state)?.primary === member;
   let wake = new AbortController();
   let shown = '';
   let wasWritten = true;

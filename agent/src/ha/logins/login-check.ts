@@ -41,7 +41,7 @@ const OF_ONE_ACCOUNT = [1044, 1046, 1142, 1143, 1370, 1227, 1644, 3530];
 const OF_SOME_ACCOUNTS = [1046, 1644, 3530];
 const READ_ONLY = [1290, 1836];
 /** Lock waits, time and memory limits, and KILL. Zero: the error is not in the log. */
-const PASSING = [0, 1053, 1205, 1213, 1317, 3024, 4081];
+const TRANSIENT_ERRORS = [0, 1053, 1205, 1213, 1317, 3024, 4081];
 
 export class LoginCheck {
   readonly #parts: LoginCheckParts;
@@ -148,7 +148,7 @@ export class LoginCheck {
       failure = await this.#initConnectFailure(real.connectionId);
     }
     if (OF_SOME_ACCOUNTS.includes(failure.errno)) return accepted;
-    if (PASSING.includes(failure.errno)) return undecided;
+    if (TRANSIENT_ERRORS.includes(failure.errno)) return undecided;
     const clients = READ_ONLY.includes(failure.errno) ? 'needs-writes' : 'refused';
     const cause = `init_connect fails with error ${failure.errno}: ${failure.message}`;
     return { replicas: 'accepted', clients, cause };

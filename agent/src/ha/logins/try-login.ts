@@ -31,7 +31,7 @@ const CIPHERS = `TLS_AES_128_GCM_SHA256 TLS_AES_256_GCM_SHA384 TLS_CHACHA20_POLY
   DHE-RSA-AES128-GCM-SHA256 DHE-RSA-AES256-GCM-SHA384 DHE-RSA-AES256-CCM DHE-RSA-AES128-CCM
   DHE-RSA-CHACHA20-POLY1305`.replaceAll(/\s+/gu, ':');
 const INIT_CONNECT_FAILED = 1184;
-const PASSING: ReadonlySet<number> = new Set([
+const TRANSIENT_ERRORS: ReadonlySet<number> = new Set([
   // Too many connections or threads, or too little memory.
   1037, 1040, 1041, 1135, 1203, 1226, 4081,
   // A handshake or a statement that was too slow.
@@ -74,7 +74,7 @@ type DriverError = Error & { readonly code?: string; readonly errno?: number };
 function outcomeOf({ code, errno = 0, message }: DriverError, connectionId: number): LoginOutcome {
   if (errno === INIT_CONNECT_FAILED) return { kind: 'init-connect', connectionId };
   const isOfAccount = OF_ACCOUNT.has(errno);
-  if (isOfAccount || PASSING.has(errno)) return { kind: 'busy', isOfAccount };
+  if (isOfAccount || TRANSIENT_ERRORS.has(errno)) return { kind: 'busy', isOfAccount };
   if (errno > 0) return { kind: 'refused', cause: `error ${errno}: ${message}` };
   if (code === 'HANDSHAKE_NO_SSL_SUPPORT')
     return { kind: 'refused', cause: 'mysqld could not set up TLS; see its error log' };

@@ -15,7 +15,7 @@ import {
 import type { RebuildRequest, SilenceRequest } from '@radondb/api/agent-protocol';
 import { aborted, assertNever, Bell, backoffMs, codeOf, messageOf, Turn } from '@radondb/runtime';
 import { stepDuringCopy } from '../core/clone.ts';
-import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
+import { currentPrimaryTerm, type PrimaryTerm } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
 import { isMigrating, isStandby, peerOf } from '../core/site.ts';
 import { importChangedAccounts } from './election/import-accounts.ts';
@@ -360,9 +360,9 @@ export class Member {
     const context = this.#context;
     if (step.do === 'become-whole' || step.do === 'open-for-reads')
       this.#setState('catching-up', `replicating from ${this.#source(step)}, catching up`);
-    if (step.do === 'become-whole') return await becomeWhole(context, step.primaryship, signal);
-    if (step.do === 'open-for-reads') return await openForReads(context, step.primaryship);
-    if (step.do === 'lead') return await prepareLead(context, step.primaryship, signal);
+    if (step.do === 'become-whole') return await becomeWhole(context, step.primaryTerm, signal);
+    if (step.do === 'open-for-reads') return await openForReads(context, step.primaryTerm);
+    if (step.do === 'lead') return await prepareLead(context, step.primaryTerm, signal);
     await this.#change(step, signal);
     return true;
   }
@@ -395,10 +395,10 @@ export class Member {
         primaryState.refuse(step.epoch, step.why);
         return;
       case 'promote':
-        this.#setState('promoting', `being promoted for epoch ${step.primaryship.epoch}`);
+        this.#setState('promoting', `being promoted for epoch ${step.primaryTerm.epoch}`);
         return await prepareEpoch(
           context,
-          step.primaryship,
+          step.primaryTerm,
           () => importChangedAccounts(context, signal),
           signal,
         );
@@ -409,7 +409,7 @@ export class Member {
         return;
       case 'follow':
         this.#setState('catching-up', `changing its replication source to ${this.#source(step)}`);
-        return await followPrimary(context, step.primaryship, signal);
+        return await followPrimary(context, step.primaryTerm, signal);
       case 'rewind':
         this.#setState('rewinding', step.why);
         return await rewind(context, step, signal);
@@ -430,7 +430,7 @@ export class Member {
     if (repair.why === null && repair.copy === null)
       repair.record(supervisor.hasData ? 'ClusterRestored' : 'NoData', step.why);
     const clone = (): Promise<void> => cloneData(context, step, () => this.#copyChanged(), signal);
-    if (step.primaryship.primary !== config.member) return await clone();
+    if (step.primaryTerm.primary !== config.member) return await clone();
     const copy = isMigrating(cluster.state) ? () => this.#copyFromSource(signal) : clone;
     await rebuildLead(context, copy, signal);
   }
@@ -446,7 +446,7 @@ export class Member {
   }
 
   /** The lead of a standby replicates from the other site, not from itself. */
-  #source({ primaryship: { primary } }: { readonly primaryship: Primaryship }): string {
+  #source({ primaryTerm: { primary } }: { readonly primaryTerm: PrimaryTerm }): string {
     const { config, cluster } = this.#context;
     return primary === config.member ? peerOf(cluster.state) : primary;
   }
@@ -459,7 +459,7 @@ export class Member {
   #stepFailed(step: MemberStep, error: unknown): void {
     const { cluster, supervisor, repair, primaryState } = this.#context;
     if (step.do === 'promote') {
-      primaryState.refuse(step.primaryship.epoch, messageOf(error));
+      primaryState.refuse(step.primaryTerm.epoch, messageOf(error));
       primaryState.discardPreparation();
       // No other step starts a former primary, and a rollout must learn that it needs a new config.
       if (codeOf(error) === 'MYSQLD_START') this.#reportStartFailure(messageOf(error));
@@ -504,7 +504,7 @@ export class Member {
 
   #exited(exit: { readonly code: number | null; readonly signal: string | null }): void {
     const { log, cluster, observed } = this.#context;
-    const current = currentPrimaryship(cluster.state);
+    const current = currentPrimaryTerm(cluster.state);
     observed.recordClosedSessions('MysqldExited');
     observed.record(null);
     log.debug({ ...exit, primary: current?.primary }, 'handling the exit of mysqld');

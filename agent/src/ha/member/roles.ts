@@ -2,7 +2,7 @@
 
 import { loginRefusalOf } from '@radondb/api/agent-protocol';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
-import { currentPrimaryship } from '../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import { cautiousDrainMs, SIGNIFICANT_MS } from '../core/time-to-open.ts';
 import type { Needs } from './context.ts';
@@ -40,12 +40,12 @@ export function staysReadOnly({ cluster, config }: Needs<'cluster' | 'config'>):
 
 /** Whether the cluster log names this member as the primary or the lead, open or not. */
 export function isElected({ cluster, config }: Needs<'cluster' | 'config'>): boolean {
-  return currentPrimaryship(cluster.state)?.primary === config.member;
+  return currentPrimaryTerm(cluster.state)?.primary === config.member;
 }
 
 /** Whether the elected member reports a backlog that delays its promotion. */
 export function isElectedBehind({ cluster, health }: Needs<'cluster' | 'health'>): boolean {
-  const { backlog } = health?.current(currentPrimaryship(cluster.state)?.primary ?? '') ?? {};
+  const { backlog } = health?.current(currentPrimaryTerm(cluster.state)?.primary ?? '') ?? {};
   return cluster.state.phase === 'elected' && cautiousDrainMs(backlog) > SIGNIFICANT_MS;
 }
 
@@ -74,7 +74,7 @@ export function requireOpenPrimary(
   context: Needs<'cluster' | 'config' | 'primaryState' | 'server'>,
 ): void {
   const { cluster, config } = context;
-  const primary = currentPrimaryship(cluster.state)?.primary ?? null;
+  const primary = currentPrimaryTerm(cluster.state)?.primary ?? null;
   const isOpen = cluster.state.phase === 'open' && servingEpoch(context) !== null;
   if (primary !== config.member || !isOpen)
     throw new NotPrimaryError(primary === config.member ? null : primary);

@@ -1,7 +1,7 @@
 /** What a member does and reports about MySQL series. The decisions are in core/series.ts. */
 
 import { type MemberReport, seriesDiffer, seriesOf } from '@radondb/api';
-import { currentPrimaryship } from '../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../core/cluster-log.ts';
 import { ELECTION_PATIENCE_MS, neededSeries, whyNotSwitchTo } from '../core/series.ts';
 import type { Needs } from './context.ts';
 
@@ -16,7 +16,7 @@ export function seriesReport(
   >,
 ): Pick<MemberReport, 'series' | 'needsSeries' | 'needsRecovery'> {
   const { series, cluster, config, health, supervisor, repair, replicaState } = context;
-  const primary = currentPrimaryship(cluster.state)?.primary ?? config.member;
+  const primary = currentPrimaryTerm(cluster.state)?.primary ?? config.member;
   const needsClone = cluster.caughtUp && (repair.why !== null || !supervisor.hasData);
   const isStuck = replicaState.stoppedApplier !== null && cluster.state.phase !== 'open';
   const unelectedMs = ['none', 'revoked'].includes(cluster.state.phase) ? cluster.phaseForMs : 0;

@@ -5,7 +5,7 @@ import { NEUTRAL_ADDRESS, RELAY_PORT } from '@radondb/api/proxy';
 import type { Backend, HostRestrictions } from '@radondb/proxy';
 import {
   clientOf,
-  DialGate,
+  DialLimiter,
   LISTENER,
   Link,
   PROXY_DEFAULTS,
@@ -43,7 +43,7 @@ export async function startRelay(options: RelayOptions): Promise<{ close(): Prom
     ...{ member, role: 'primary', epoch: 0, from: NEUTRAL_ADDRESS, port: listen.mysql.port },
     host: outgoingAddress(listen.mysql).localAddress ?? '127.0.0.1',
   };
-  const gate = new DialGate();
+  const limiter = new DialLimiter();
   const clients = new Set<Socket>();
   const cutAll = (): void => {
     for (const client of clients) reset(client);
@@ -55,7 +55,7 @@ export async function startRelay(options: RelayOptions): Promise<{ close(): Prom
       client.end(initialErrorPacket(code, why), () => client.destroy());
     };
     const seeker = new Seeker({
-      ...{ client, gate, deadlineMs: PROXY_DEFAULTS.waitMs },
+      ...{ client, limiter, deadlineMs: PROXY_DEFAULTS.waitMs },
       choose: () => backend,
       wanted: () => true,
       found: (_backend, server) => new Link({ client, server, endDelayMs: END_DELAY_MS }),

@@ -8,12 +8,12 @@ import {
 } from '@radondb/api/my-cnf';
 import type { SettingChange } from '../ports.ts';
 
-const [CAPACITY, MOST_CAPACITY] = ['innodb_io_capacity', 'innodb_io_capacity_max'];
+const [CAPACITY, MAX_CAPACITY] = ['innodb_io_capacity', 'innodb_io_capacity_max'];
 const DEFAULT_CAPACITY = 10_000n;
 
 /** Variables that limit each other. If one of a group changes, all are set in this order. */
 const GROUPS: readonly (readonly string[])[] = [
-  [MOST_CAPACITY, CAPACITY],
+  [MAX_CAPACITY, CAPACITY],
   ['innodb_max_dirty_pages_pct', 'innodb_max_dirty_pages_pct_lwm'],
 ];
 
@@ -27,7 +27,7 @@ export function settingChanges(before: Config, after: Config): readonly SettingC
   return [...new Set(names)].flatMap((name): readonly SettingChange[] => {
     const given = is[name];
     const value = given === undefined ? startingValue(name, is) : settingLiteral(name, given);
-    if (name !== MOST_CAPACITY || value?.kind !== 'number') return [{ name, value }];
+    if (name !== MAX_CAPACITY || value?.kind !== 'number') return [{ name, value }];
     // mysqld would raise the new maximum to the old capacity.
     const lowered = expression(`LEAST(@@GLOBAL.${CAPACITY}, ${value.text})`);
     return [
@@ -44,7 +44,7 @@ function startingValue(name: string, config: Config): SettingChange['value'] {
       return expression('LEAST(8 + @@GLOBAL.max_connections DIV 100, 100)');
     case 'table_definition_cache':
       return expression('LEAST(400 + @@GLOBAL.table_open_cache DIV 2, 2000)');
-    case MOST_CAPACITY: {
+    case MAX_CAPACITY: {
       const capacity = wholeNumber(configText(config[CAPACITY] ?? '')) ?? DEFAULT_CAPACITY;
       return { kind: 'number', text: String(2n * capacity) };
     }

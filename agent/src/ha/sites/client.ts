@@ -65,7 +65,10 @@ export class LinkClient {
     });
   }
 
-  /** @returns a connection to the mysqld of `writer`, behind its gate. @throws LinkError */
+  /**
+   * @returns a connection to the mysqld of `writer`, behind its hold-back queue.
+   * @throws LinkError
+   */
   async tunnel(
     writer: TunnelTarget,
     signal: AbortSignal,

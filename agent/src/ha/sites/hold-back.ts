@@ -1,8 +1,8 @@
 /**
  * D2: only committed transactions leave a site. mysqld sends a transaction to its replicas before
- * it is acknowledged, and a failover can then undo it. The gate therefore holds each batch of bytes
- * until every transaction that was in progress when the batch was read has committed. It does not
- * parse the bytes, so it also works on MySQL's own TLS.
+ * it is acknowledged, and a failover can then undo it. The hold-back queue therefore holds each
+ * batch of bytes until every transaction that was in progress when the batch was read has
+ * committed. It does not parse the bytes, so it also works on MySQL's own TLS.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -22,27 +22,33 @@ import type { MysqlAddress } from '../ports.ts';
 import type { TunnelEnd } from '../site-ports.ts';
 import { relayGreeting } from './compression.ts';
 
-/** A tunnel holds about twice this much: one batch at the gate and one that is being read. */
+/**
+ * A tunnel holds about twice this much: one batch at the hold-back queue and one that is being
+ * read.
+ */
 export const BATCH_BYTES = 512 * 1024;
-/** Under a write load, small batches are collected for this long, which limits the gate's queries. */
+/**
+ * Under a write load, small batches are collected for this long, which limits the hold-back queue's
+ * queries.
+ */
 const COLLECT_MS = 20;
 /** A standby that reads nothing for this long is disconnected. */
 const STALLED_MS = 120_000;
 /** The longest timer that Node.js supports, about 24 days. The standby then reconnects. */
 const LIFETIME_MS = 2 ** 31 - 1;
 
-export interface GateParts {
+export interface HoldBackParts {
   readonly sessions: Pick<Sessions, 'use'>;
   readonly mysqld: MysqlAddress;
-  readonly end: Extract<TunnelEnd, { kind: 'gate' | 'donor' }>;
+  readonly end: Extract<TunnelEnd, { kind: 'writer' | 'donor' }>;
   readonly isCompressed: boolean;
 }
 
 /** Connects `peer` to mysqld until either side closes or the epoch ends. Closes `peer` at the end. */
-export async function runGate(peer: Duplex, parts: GateParts): Promise<void> {
+export async function forwardCommitted(peer: Duplex, parts: HoldBackParts): Promise<void> {
   const { sessions, end } = parts;
   const closed = new AbortController();
-  const signal = end.kind === 'gate' ? anySignal(closed.signal, end.signal) : closed.signal;
+  const signal = end.kind === 'writer' ? anySignal(closed.signal, end.signal) : closed.signal;
   for (const event of ['end', 'close']) peer.once(event, () => closed.abort());
   const use = { what: 'hold back uncommitted transactions', deadlineMs: LIFETIME_MS, signal };
   try {
@@ -52,7 +58,7 @@ export async function runGate(peer: Duplex, parts: GateParts): Promise<void> {
       const source = await openSource(peer, parts, signal);
       peer.pipe(source);
       for await (const batch of batchesOf(source)) {
-        const wasBusy = end.kind === 'gate' && (await awaitCommits(session));
+        const wasBusy = end.kind === 'writer' && (await awaitCommits(session));
         await requireAcknowledged(session, end);
         signal.throwIfAborted();
         if (!peer.write(batch)) await drained(peer, signal);
@@ -70,7 +76,11 @@ export async function runGate(peer: Duplex, parts: GateParts): Promise<void> {
   }
 }
 
-async function openSource(peer: Duplex, parts: GateParts, signal: AbortSignal): Promise<Socket> {
+async function openSource(
+  peer: Duplex,
+  parts: HoldBackParts,
+  signal: AbortSignal,
+): Promise<Socket> {
   const options = { ...parts.mysqld, noDelay: true, signal, readableHighWaterMark: BATCH_BYTES };
   const socket = connect(options);
   socket.on('error', () => socket.destroy());
@@ -111,7 +121,7 @@ async function awaitCommits(session: Session): Promise<boolean> {
 }
 
 /** Facts 1 and 7: a commit can also finish because mysqld stopped waiting for acknowledgements. */
-async function requireAcknowledged(session: Session, end: GateParts['end']): Promise<void> {
+async function requireAcknowledged(session: Session, end: HoldBackParts['end']): Promise<void> {
   if (end.kind === 'donor' || end.waitsFor() === 0) return;
   const rows = await session.rows(
     `SELECT VARIABLE_NAME AS name, VARIABLE_VALUE AS value FROM performance_schema.global_status

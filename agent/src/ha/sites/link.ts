@@ -19,7 +19,7 @@ import { type Clock, type Logger, messageOf, tick } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
 import type { AddressBook } from '../cluster/address-book.ts';
-import { currentPrimaryship } from '../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../core/cluster-log.ts';
 import type { Promotion } from '../core/site-step.ts';
 import type { MemberView } from '../member-view.ts';
 import { SITE_VERIFY_USER, verifyAccount } from '../mysqld/accounts/verify-account.ts';
@@ -36,7 +36,7 @@ import { ArchiveFallback } from './archive-fallback.ts';
 import { ArchiveKey } from './archive-key.ts';
 import { LinkClient } from './client.ts';
 import { compressing } from './compression.ts';
-import { runGate } from './hold-back.ts';
+import { forwardCommitted } from './hold-back.ts';
 import { Interruptions } from './interruptions.ts';
 import { KeyRing } from './key-ring.ts';
 import type { LinkKeys } from './keys.ts';
@@ -299,7 +299,7 @@ export class Link implements SiteLink {
   #lag(): SiteLag | null {
     const { host, view, clock } = this.#parts;
     const peer = host.peer();
-    const lead = view.health(currentPrimaryship(view.cluster())?.primary ?? '');
+    const lead = view.health(currentPrimaryTerm(view.cluster())?.primary ?? '');
     if (peer?.status.role !== 'active' || peer.status.executed === null) return null;
     if (lead?.health.mysqld !== 'up' || Math.max(peer.ageMs, lead.ageMs) >= DOWN_AFTER_MS)
       return null;
@@ -395,7 +395,7 @@ export class Link implements SiteLink {
       const attach: PreparedTunnel['attach'] = (socket) => {
         this.#donorConnections += count;
         const peer = isCompressed ? compressing(socket, this.#bytes) : socket;
-        return runGate(peer, parts).finally(() => (this.#donorConnections -= count));
+        return forwardCommitted(peer, parts).finally(() => (this.#donorConnections -= count));
       };
       return { isCompressed, attach };
     }

@@ -9,7 +9,7 @@ import { clusterFolder } from '@radondb/api/backup';
 import { messageOf, pause } from '@radondb/runtime';
 import { writeFileDurably } from '@radondb/runtime/files';
 import { type RunningWorker, startWorker } from '../../workers/start-worker.ts';
-import { type ClusterState, currentPrimaryship } from '../core/cluster-log.ts';
+import { type ClusterState, currentPrimaryTerm } from '../core/cluster-log.ts';
 import type { Promotion } from '../core/site-step.ts';
 import type { FallbackParts } from './archive-fallback.ts';
 import type { LinkKeys } from './keys.ts';
@@ -64,7 +64,7 @@ export class PromotionNotices {
       await this.#removeFile();
     }
     const { site, clusterId } = state;
-    const isPrimary = currentPrimaryship(state)?.primary === this.#parts.config.member;
+    const isPrimary = currentPrimaryTerm(state)?.primary === this.#parts.config.member;
     const partner: Partner | null = keys && this.#partner ? JSON.parse(this.#partner) : null;
     const isActive = site?.role === 'active' && isPrimary && clusterId !== null;
     if (!keys || !isActive || partner?.peer !== this.#peer()) return this.stop();

@@ -2,7 +2,7 @@
 import { collectGtids, containsGtids, formatGtidSet, type GtidSet, unionGtids } from '@radondb/api';
 import {
   type ClusterEntry,
-  currentPrimaryship,
+  currentPrimaryTerm,
   quorumOf,
 } from '../../../src/ha/core/cluster-log.ts';
 import {
@@ -109,7 +109,7 @@ export class MigrationWorld extends World {
 
   #leads(node: Node): boolean {
     const { state, memory, mysql } = node;
-    const isLead = isMigrating(state) && currentPrimaryship(state)?.primary === node.name;
+    const isLead = isMigrating(state) && currentPrimaryTerm(state)?.primary === node.name;
     const isOpen = state.phase === 'open' && node.holdsNow(memory.prepared) === state.epoch;
     const isAble = node.running && !mysql.frozen && memory.refused !== state.epoch;
     return isLead && isOpen && isAble && this.isReachable;

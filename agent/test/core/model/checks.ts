@@ -6,7 +6,7 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
-import { currentPrimaryship, type ElectEntry } from '../../../src/ha/core/cluster-log.ts';
+import { currentPrimaryTerm, type ElectEntry } from '../../../src/ha/core/cluster-log.ts';
 import type { Tx } from './mysql.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
@@ -161,7 +161,7 @@ function checkFollower(world: World, node: Node): void {
   const epoch = node.holdsNow(node.memory.following);
   if (receiver === null || epoch === null || epoch !== node.state.epoch || node.job !== null)
     return;
-  const current = currentPrimaryship(node.state);
+  const current = currentPrimaryTerm(node.state);
   const primary = world.node(receiver.source);
   if (current?.primary !== primary.name || primary.holdsNow(primary.memory.serving) !== epoch)
     return;

@@ -1,6 +1,6 @@
 /** Models the copy of a clone, which runs beside the member's steps and outlasts epochs. */
 import { collectGtids, EMPTY_GTIDS } from '@radondb/api';
-import { currentPrimaryship, type Primaryship } from '../../../src/ha/core/cluster-log.ts';
+import { currentPrimaryTerm, type PrimaryTerm } from '../../../src/ha/core/cluster-log.ts';
 import { isStandby, upstreamOf } from '../../../src/ha/core/site.ts';
 import { checkCopy } from './checks.ts';
 import type { Copy, Node } from './node.ts';
@@ -8,7 +8,7 @@ import { answers, checkSubstitutes, hasSubstitutes, VOLUNTARY } from './repair.t
 import type { World } from './world.ts';
 
 /** Any replica that follows may be the donor, however far behind. */
-export function beginCopy(world: World, node: Node, { primary, epoch }: Primaryship): void {
+export function beginCopy(world: World, node: Node, { primary, epoch }: PrimaryTerm): void {
   const { memory, state, mysql } = node;
   const replicas = world.nodes.filter(
     (it) =>
@@ -38,7 +38,7 @@ export function continueCopy(world: World, node: Node): void {
   const { memory, state } = node;
   const { copy } = memory;
   if (copy === null) return;
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   const isForeign = copy.donor === node.name;
   const staysLead = isForeign && isStandby(state) && upstreamOf(state) !== null;
   const isObsolete =
@@ -55,7 +55,7 @@ export function continueCopy(world: World, node: Node): void {
     approve(world, node, copy, current);
 }
 
-function isNeeded(world: World, node: Node, { primary }: Primaryship): boolean {
+function isNeeded(world: World, node: Node, { primary }: PrimaryTerm): boolean {
   const { voters, w } = node.state.config;
   if (!voters.includes(node.name) || isStandby(node.state)) return false;
   const others = voters
@@ -83,7 +83,7 @@ function transfer(world: World, node: Node, copy: Copy): void {
   }
 }
 
-function approve(world: World, node: Node, copy: Copy, current: Primaryship): void {
+function approve(world: World, node: Node, copy: Copy, current: PrimaryTerm): void {
   const { state, memory, mysql } = node;
   const { rules } = world;
   if (!isPrepared(world, node, current)) return;
@@ -112,7 +112,7 @@ function approve(world: World, node: Node, copy: Copy, current: Primaryship): vo
 }
 
 /** Before `open`, data may be given up only if the elected member has executed its base. */
-export function isPrepared(world: World, node: Node, { primary, epoch }: Primaryship): boolean {
+export function isPrepared(world: World, node: Node, { primary, epoch }: PrimaryTerm): boolean {
   if (node.state.phase === 'open' || primary === node.name) return true;
   if (!world.rules.clonesOnlyFromThePrepared) return true;
   const elected = world.donorOf(node, primary);

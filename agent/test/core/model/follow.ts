@@ -36,7 +36,7 @@ export function follow(world: World, node: Node, job: JobOf<'follow'>): void {
       if (!mysql.up) {
         const plan = rules.planFollow(
           { kept: mysql.scannedBinlog, relayed: mysql.retrieved },
-          job.primaryship,
+          job.primaryTerm,
         );
         if (plan.kind === 'reseed') {
           mustReseed(world, node, formatGtidSet(plan.void_));
@@ -53,7 +53,7 @@ export function follow(world: World, node: Node, job: JobOf<'follow'>): void {
     case 1: {
       const plan = rules.planFollow(
         { kept: mysql.executed, relayed: mysql.retrieved },
-        job.primaryship,
+        job.primaryTerm,
       );
       if (plan.kind === 'reseed') {
         mustReseed(world, node, formatGtidSet(plan.void_));
@@ -83,7 +83,7 @@ export function isNewest(world: World, node: Node): boolean {
 /** Plans again, because more transactions may have arrived before the receiver stopped. */
 function replan(world: World, node: Node, job: JobOf<'follow'>): boolean {
   const { executed, retrieved } = node.mysql;
-  const plan = world.rules.planFollow({ kept: executed, relayed: retrieved }, job.primaryship);
+  const plan = world.rules.planFollow({ kept: executed, relayed: retrieved }, job.primaryTerm);
   if (plan.kind === 'reseed') mustReseed(world, node, formatGtidSet(plan.void_));
   if (plan.kind === 'trim') return trim(world, node, { job, plan });
   return plan.kind === 'point';
@@ -106,14 +106,14 @@ function trim(
     if (world.random.chance(0.05)) break;
     mysql.applyOne();
   }
-  const after = rules.planFollow({ kept: mysql.executed, relayed: EMPTY_GTIDS }, job.primaryship);
+  const after = rules.planFollow({ kept: mysql.executed, relayed: EMPTY_GTIDS }, job.primaryTerm);
   if (after.kind === 'reseed' && rules.trimRechecksExecuted) {
     mustReseed(world, node, formatGtidSet(after.void_));
     return false;
   }
   const forgotten = subtractGtids(plan.mustHold, mysql.executed);
   if (!isEmptyGtids(forgotten) && rules.trimAppliesTheBaseFirst) {
-    const since = lostIn(forgotten, job.primaryship);
+    const since = lostIn(forgotten, job.primaryTerm);
     node.update({ amnesiaSinceEpoch: Math.max(since, node.record.amnesiaSinceEpoch ?? 0) });
   }
   mysql.resetReplica();
@@ -126,12 +126,12 @@ function point(world: World, node: Node, job: JobOf<'follow'>): void {
   node.job = null;
   const { mysql, memory } = node;
   if (node.record.promise !== job.epoch || !dropForNewSource(world, node, job)) return;
-  mysql.source = job.primaryship.primary;
+  mysql.source = job.primaryTerm.primary;
   mysql.readOnly = true;
   mysql.wait = null;
   const acknowledge = node.mayAcknowledge(world.rules);
-  mysql.receiver = { source: job.primaryship.primary, acknowledge, generation: null, cursor: 0 };
-  if (job.primaryship.primary === node.name) {
+  mysql.receiver = { source: job.primaryTerm.primary, acknowledge, generation: null, cursor: 0 };
+  if (job.primaryTerm.primary === node.name) {
     const writer = upstreamOf(node.state);
     mysql.receiver = writer && { ...mysql.receiver, writer };
     if (writer !== null && mysql.committed.size === 0) memory.reseed = 'it is empty';
@@ -141,7 +141,7 @@ function point(world: World, node: Node, job: JobOf<'follow'>): void {
   const configVersion = Math.max(node.record.configVersion, node.state.config.version);
   node.update({ inService: null, configVersion });
   memory.following = { epoch: job.epoch, generation: mysql.generation };
-  world.say(() => `${node.name}: follows ${job.primaryship.primary}, epoch ${job.epoch}`);
+  world.say(() => `${node.name}: follows ${job.primaryTerm.primary}, epoch ${job.epoch}`);
 }
 
 export function becomeWhole(world: World, node: Node, job: JobOf<'become-whole'>): void {
@@ -157,7 +157,7 @@ export function becomeWhole(world: World, node: Node, job: JobOf<'become-whole'>
     node.job = null;
     return;
   }
-  if (isStandby(node.state) && job.primaryship.writer !== undefined) {
+  if (isStandby(node.state) && job.primaryTerm.writer !== undefined) {
     done();
     return;
   }
@@ -166,12 +166,12 @@ export function becomeWhole(world: World, node: Node, job: JobOf<'become-whole'>
   if ((job.epoch > lost && !needsMark) || !world.rules.wholeOnlyAfterAMark) {
     const whole =
       job.epoch > lost
-        ? world.rules.isWholeAgain(lost, mysql.executed, job.primaryship)
-        : containsGtids(mysql.executed, parseGtidSet(job.primaryship.base));
+        ? world.rules.isWholeAgain(lost, mysql.executed, job.primaryTerm)
+        : containsGtids(mysql.executed, parseGtidSet(job.primaryTerm.base));
     if (whole) done();
     return;
   }
-  const primary = world.node(job.primaryship.primary);
+  const primary = world.node(job.primaryTerm.primary);
   if (job.mark === null) {
     const there = primary.running && world.linked(node, primary) && !primary.mysql.frozen;
     if (there && primary.holdsNow(primary.memory.serving) === job.epoch)

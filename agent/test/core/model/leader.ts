@@ -1,7 +1,7 @@
 /** Models the raft leader. Any member with a quorum may act as one, even from a stale view. */
 import { formatGtidSet, unionGtids } from '@radondb/api';
 import type { Promised } from '../../../src/ha/core/choose.ts';
-import { type ClusterEntry, currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
+import { type ClusterEntry, currentPrimaryTerm } from '../../../src/ha/core/cluster-log.ts';
 import { isStandby } from '../../../src/ha/core/site.ts';
 import { checkWhole, Violation } from './checks.ts';
 import { syncBeforeCounting } from './gate.ts';
@@ -115,7 +115,7 @@ export function chooseAndPropose(world: World, leader: Node): string {
 export function primaryIsLost(world: World, leader: Node): boolean {
   const { state } = leader;
   if (state.phase === 'none') return !isStandby(state);
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   if (current === null) return false;
   const primary = world.node(current.primary);
   if (!primary.running || !world.linked(leader, primary)) return true;

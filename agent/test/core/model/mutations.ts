@@ -103,8 +103,8 @@ export const MUTATIONS: readonly Mutation[] = [
     rule: 'I5',
     what: 'a relay log with void content is applied',
     rules: {
-      planFollow: (held, primaryship) => {
-        const plan = planFollow(held, primaryship);
+      planFollow: (held, primaryTerm) => {
+        const plan = planFollow(held, primaryTerm);
         return plan.kind === 'trim' ? { kind: 'point' } : plan;
       },
     },

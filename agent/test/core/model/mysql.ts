@@ -29,7 +29,7 @@ export interface Receiver {
   generation: number | null;
   /** Position in the source's binlog. */
   cursor: number;
-  /** For a standby's lead: the other site's primaryship that its tunnel names. */
+  /** For a standby's lead: the other site's primary term that its tunnel names. */
   readonly writer?: SiteWriter;
 }
 

@@ -1,6 +1,6 @@
 /** Models how the agent handles FLUSH on a replica. */
 import { collectGtids, containsGtids, isEmptyGtids } from '@radondb/api';
-import { currentPrimaryship, lastOpened, noOpsOf } from '../../../src/ha/core/cluster-log.ts';
+import { currentPrimaryTerm, lastOpened, noOpsOf } from '../../../src/ha/core/cluster-log.ts';
 import { beyond } from '../../../src/ha/core/content.ts';
 import { checkUniqueGtid, nameOf } from './checks.ts';
 import type { Node } from './node.ts';
@@ -28,7 +28,7 @@ export function flushes(world: World, node: Node): boolean {
 /** Returns whether the member waits for its entry. */
 export function recordsNoOps(world: World, node: Node): boolean {
   if (world.noOps.length === 0 || node.record.inService !== null) return false;
-  const history = currentPrimaryship(node.state) ?? lastOpened(node.state);
+  const history = currentPrimaryTerm(node.state) ?? lastOpened(node.state);
   if (history === null) return false;
   const gtids = beyond(collectGtids(node.mysql.binlog.filter((tx) => tx.isNoOp)), history);
   if (isEmptyGtids(gtids)) return false;

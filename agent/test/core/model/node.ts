@@ -5,7 +5,7 @@ import type { CopyView } from '../../../src/ha/core/clone.ts';
 import {
   type ClusterState,
   EMPTY_CLUSTER,
-  type Primaryship,
+  type PrimaryTerm,
 } from '../../../src/ha/core/cluster-log.ts';
 import type { MemberView } from '../../../src/ha/core/member-step.ts';
 import { acknowledges, type VoterChange } from '../../../src/ha/core/voter-change.ts';
@@ -24,7 +24,7 @@ export type Job =
   | {
       readonly kind: 'promote';
       readonly epoch: number;
-      readonly primaryship: Primaryship;
+      readonly primaryTerm: PrimaryTerm;
       stage: number;
       barrier: Tx | null;
       /** When it last began to wait for something. */
@@ -33,26 +33,26 @@ export type Job =
   | {
       readonly kind: 'follow';
       readonly epoch: number;
-      readonly primaryship: Primaryship;
+      readonly primaryTerm: PrimaryTerm;
       stage: number;
     }
   | {
       readonly kind: 'become-whole';
       readonly epoch: number;
-      readonly primaryship: Primaryship;
+      readonly primaryTerm: PrimaryTerm;
       stage: number;
       mark: Tx | null;
     }
   | {
       readonly kind: 'rewind';
       readonly epoch: number;
-      readonly primaryship: Primaryship;
+      readonly primaryTerm: PrimaryTerm;
       stage: number;
     }
   | {
       readonly kind: 'reseed';
       readonly epoch: number;
-      readonly primaryship: Primaryship;
+      readonly primaryTerm: PrimaryTerm;
       stage: number;
     }
   | {

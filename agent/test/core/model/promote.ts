@@ -1,7 +1,7 @@
 /** Models a promotion: the elected member prepares, proposes `open`, and accepts clients. */
 import { collectGtids, containsGtids, formatGtidSet, parseGtidSet } from '@radondb/api';
 import { areAcknowledgementsComing } from '../../../src/ha/core/barrier-wait.ts';
-import type { Primaryship } from '../../../src/ha/core/cluster-log.ts';
+import type { PrimaryTerm } from '../../../src/ha/core/cluster-log.ts';
 import { checkOpened, checkWritable } from './checks.ts';
 import type { JobOf } from './job-of.ts';
 import { start, startApplier } from './mysqld-control.ts';
@@ -25,8 +25,8 @@ function refuse(world: World, node: Node, job: JobOf<'promote'>, why: string): v
 export function promote(world: World, node: Node, job: JobOf<'promote'>): void {
   const { mysql, memory } = node;
   const { rules } = world;
-  const { epoch, primaryship } = job;
-  const base = parseGtidSet(primaryship.base);
+  const { epoch, primaryTerm } = job;
+  const base = parseGtidSet(primaryTerm.base);
   if (job.stage > 0 && !mysql.up) {
     refuse(world, node, job, 'mysqld ended');
     return;
@@ -49,7 +49,7 @@ export function promote(world: World, node: Node, job: JobOf<'promote'>): void {
       return;
     case 2: {
       if (rules.electedChecksBase && rules.electedDrains) {
-        if (mysql.uuid !== primaryship.uuid) {
+        if (mysql.uuid !== primaryTerm.uuid) {
           refuse(world, node, job, 'another uuid');
           return;
         }
@@ -72,7 +72,7 @@ export function promote(world: World, node: Node, job: JobOf<'promote'>): void {
         inService: epoch,
         lastPrimaryEpoch: epoch,
         amnesiaSinceEpoch:
-          lost !== null && rules.isWholeAgain(lost, mysql.executed, primaryship) ? null : lost,
+          lost !== null && rules.isWholeAgain(lost, mysql.executed, primaryTerm) ? null : lost,
         configVersion: Math.max(node.record.configVersion, node.state.config.version),
       });
       job.stage = 3;
@@ -83,7 +83,7 @@ export function promote(world: World, node: Node, job: JobOf<'promote'>): void {
         refuse(world, node, job, 'the epoch has passed');
         return;
       }
-      if (rules.electedChecksBase && rules.electedDrains) checkWritable(node, primaryship.base);
+      if (rules.electedChecksBase && rules.electedDrains) checkWritable(node, primaryTerm.base);
       mysql.wait = rules.waitFor(node.state.config.voters.length);
       mysql.readOnly = false;
       if (rules.primaryLocksOutNonVoters) lockOut(world, node, node.state.config.voters);
@@ -128,7 +128,7 @@ function expireBarrier(world: World, node: Node, job: JobOf<'promote'>): void {
 }
 
 /** Models a standby's lead. A base that becomes the site's final history is executed first. */
-export function lead(node: Node, { epoch, base, writer }: Primaryship): void {
+export function lead(node: Node, { epoch, base, writer }: PrimaryTerm): void {
   const { mysql, memory } = node;
   if (mysql.frozen) return;
   if (writer !== undefined || containsGtids(mysql.executed, parseGtidSet(base)))

@@ -1,6 +1,6 @@
 /** Appliers that stop at a transaction, and the rebuilds that repair them (I13). */
 import { unionGtids } from '@radondb/api';
-import { currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../../src/ha/core/cluster-log.ts';
 import { lostIn } from '../../../src/ha/core/content.ts';
 import type { OtherReplica } from '../../../src/ha/core/repair.ts';
 import { nameOf, Violation } from './checks.ts';
@@ -24,7 +24,7 @@ export function repair(world: World, node: Node): void {
   const mayRequest = world.requestedRebuilds < Math.min(rules.rebuilds, world.acknowledged.size);
   if (!isStopped && !(mayRequest && world.random.chance(0.1))) return;
   if (state.phase !== 'open' || node.holdsNow(memory.following) !== state.epoch) return;
-  const primary = world.node(currentPrimaryship(state)!.primary);
+  const primary = world.node(currentPrimaryTerm(state)!.primary);
   if (!answers(world, node, primary) || !primary.mysql.up) return;
   if (primary.mysql.series !== mysql.series) return;
   const isVoter = state.config.voters.includes(node.name);
@@ -43,13 +43,13 @@ export function repair(world: World, node: Node): void {
 
 /** The other voters, except for the primary. */
 function peersOf(world: World, { state, name }: Node): readonly Node[] {
-  const excluded = [name, currentPrimaryship(state)?.primary];
+  const excluded = [name, currentPrimaryTerm(state)?.primary];
   return state.config.voters.filter((it) => !excluded.includes(it)).map((it) => world.node(it));
 }
 
 export function hasSubstitutes(world: World, node: Node): boolean {
   const { mysql, state } = node;
-  const primary = world.node(currentPrimaryship(state)!.primary);
+  const primary = world.node(currentPrimaryTerm(state)!.primary);
   if (state.phase !== 'open' || !answers(world, node, primary) || !primary.mysql.up) return false;
   const reachable = peersOf(world, node).filter((peer) => answers(world, node, peer));
   for (const peer of reachable) syncBeforeCounting(world, peer);
@@ -93,7 +93,7 @@ export function checkSubstitutes(world: World, node: Node): void {
 export function dropForNewSource(world: World, node: Node, job: JobOf<'follow'>): boolean {
   const { mysql } = node;
   if (!mysql.isStopped) return true;
-  const primary = world.node(job.primaryship.primary);
+  const primary = world.node(job.primaryTerm.primary);
   const isPrepared =
     answers(world, node, primary) &&
     primary.state.epoch === job.epoch &&
@@ -103,7 +103,7 @@ export function dropForNewSource(world: World, node: Node, job: JobOf<'follow'>)
   if (mysql.source === primary.name) return true;
   mysql.receiver = null;
   if (world.confirms(node) !== 'yes') return false;
-  const since = lostIn(mysql.retrieved, job.primaryship);
+  const since = lostIn(mysql.retrieved, job.primaryTerm);
   node.update({ amnesiaSinceEpoch: Math.max(since, node.record.amnesiaSinceEpoch ?? 0) });
   mysql.resetReplica();
   return true;

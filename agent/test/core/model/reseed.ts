@@ -49,10 +49,10 @@ function begin(world: World, node: Node, job: JobOf<'reseed'>): boolean {
     memory.hasCopyFailed = true;
     return false;
   }
-  if (copy === null && !isPrepared(world, node, job.primaryship)) return false;
+  if (copy === null && !isPrepared(world, node, job.primaryTerm)) return false;
   mysql.kill();
   memory.readable = null;
-  if (copy === null) beginCopy(world, node, job.primaryship);
+  if (copy === null) beginCopy(world, node, job.primaryTerm);
   return copy?.approvedIn === job.epoch;
 }
 

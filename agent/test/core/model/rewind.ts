@@ -38,7 +38,7 @@ export function rewind(world: World, node: Node, job: JobOf<'rewind'>): void {
 /** The model's files as the agent would read them; an offset is a position in the binlog. */
 function factsOf(world: World, node: Node, job: JobOf<'rewind'>): RewindFacts {
   const { mysql } = node;
-  const never = beyond(mysql.scannedBinlog, job.primaryship);
+  const never = beyond(mysql.scannedBinlog, job.primaryTerm);
   const isVoid = (tx: Tx): boolean => containsGtids(never, collectGtids([tx]));
   const last = mysql.binlog.slice(mysql.lastFileFrom);
   const first = last.findIndex(isVoid);
@@ -68,7 +68,7 @@ function factsOf(world: World, node: Node, job: JobOf<'rewind'>): RewindFacts {
     },
     isNewestFile: true,
     beforeBinlog: EMPTY_GTIDS,
-    earlierVoid: beyond(earlier, job.primaryship),
+    earlierVoid: beyond(earlier, job.primaryTerm),
     starts: { unfinished: mysql.unfinishedStarts },
   };
 }

@@ -1,7 +1,7 @@
 /** Models the member's main loop stage by stage, with the core's real decisions. */
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { stepDuringCopy } from '../../../src/ha/core/clone.ts';
-import { currentPrimaryship, lastOpened } from '../../../src/ha/core/cluster-log.ts';
+import { currentPrimaryTerm, lastOpened } from '../../../src/ha/core/cluster-log.ts';
 import type { MemberStep } from '../../../src/ha/core/member-step.ts';
 import { continueCopy } from './copy.ts';
 import { becomeWhole, follow } from './follow.ts';
@@ -88,14 +88,14 @@ function perform(world: World, node: Node, step: MemberStep): void {
       node.job = {
         kind: 'promote',
         epoch,
-        primaryship: step.primaryship,
+        primaryTerm: step.primaryTerm,
         stage: 0,
         barrier: null,
         since: world.now,
       };
       return;
     case 'lead':
-      lead(node, step.primaryship);
+      lead(node, step.primaryTerm);
       return;
     case 'propose-open':
       proposeOpen(world, node, step.epoch);
@@ -104,26 +104,26 @@ function perform(world: World, node: Node, step: MemberStep): void {
       letClientsIn(world, node, step.epoch);
       return;
     case 'follow':
-      node.job = { kind: 'follow', epoch, primaryship: step.primaryship, stage: 0 };
+      node.job = { kind: 'follow', epoch, primaryTerm: step.primaryTerm, stage: 0 };
       return;
     case 'become-whole':
       node.job = {
         kind: 'become-whole',
         epoch,
-        primaryship: step.primaryship,
+        primaryTerm: step.primaryTerm,
         stage: 0,
         mark: null,
       };
       return;
     case 'open-for-reads':
-      if (containsGtids(node.mysql.executed, parseGtidSet(step.primaryship.base)))
+      if (containsGtids(node.mysql.executed, parseGtidSet(step.primaryTerm.base)))
         node.memory.readable = { epoch, generation: node.mysql.generation };
       return;
     case 'rewind':
-      node.job = { kind: 'rewind', epoch, primaryship: step.primaryship, stage: 0 };
+      node.job = { kind: 'rewind', epoch, primaryTerm: step.primaryTerm, stage: 0 };
       return;
     case 'reseed':
-      node.job = { kind: 'reseed', epoch, primaryship: step.primaryship, stage: 0 };
+      node.job = { kind: 'reseed', epoch, primaryTerm: step.primaryTerm, stage: 0 };
       return;
     case 'rest':
       rest(world, node);
@@ -137,7 +137,7 @@ function rest(world: World, node: Node): void {
   if (world.rules.anExitEndsTheEpoch) return;
   // The mutation I9/X10: the primary's mysqld is simply started again and goes on.
   const { state, mysql, record, memory } = node;
-  const mine = currentPrimaryship(state)?.primary === node.name && state.phase === 'open';
+  const mine = currentPrimaryTerm(state)?.primary === node.name && state.phase === 'open';
   if (!mine || mysql.up || record.inService !== state.epoch || memory.prepared === null) return;
   start(world, node);
   mysql.wait = world.rules.waitFor(state.config.voters.length);

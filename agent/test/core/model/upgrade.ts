@@ -4,7 +4,7 @@
  */
 import { containsGtids, equalGtids } from '@radondb/api';
 import type { Promised } from '../../../src/ha/core/choose.ts';
-import { type ClusterState, currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
+import { type ClusterState, currentPrimaryTerm } from '../../../src/ha/core/cluster-log.ts';
 import { Violation } from './checks.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
@@ -22,7 +22,7 @@ export function changesImage(world: World): void {
 /** What the controller must do for service to return: U4 and U5. */
 export function restartsForSeries(world: World): void {
   const { truth, rules } = world;
-  const elected = currentPrimaryship(truth)?.primary;
+  const elected = currentPrimaryTerm(truth)?.primary;
   const primary = elected === undefined ? undefined : world.node(elected).mysql.series;
   for (const node of world.nodes.filter((it) => it.running && it.mysql.series !== undefined)) {
     const { mysql, memory } = node;

@@ -1,7 +1,7 @@
 /** The coordinator in virtual time: gathers health reports and promises for core/coordinate.ts. */
 import { formatGtidSet, type MemberHealth } from '@radondb/api';
 import type { Choice } from '../../../src/ha/core/choose.ts';
-import { type ClusterEntry, currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
+import { type ClusterEntry, currentPrimaryTerm } from '../../../src/ha/core/cluster-log.ts';
 import {
   COORDINATION_TIMES,
   coordinate,
@@ -28,7 +28,7 @@ let sequence = 0;
 /** Mirrors the agent's health report. */
 export function healthOf(world: ProtocolWorld, node: Node): MemberHealth {
   const { mysql, memory, state, record } = node;
-  const mine = currentPrimaryship(state)?.primary === node.name;
+  const mine = currentPrimaryTerm(state)?.primary === node.name;
   const hung = world.hangsFor(node) > HUNG_MS;
   const ended = mine && record.inService === state.epoch ? 'exited' : 'down';
   const able = mysql.hasData && memory.reseed === null && memory.refused !== state.epoch;
@@ -140,7 +140,7 @@ function viewOf(world: ProtocolWorld, node: Node): LeaderView {
   const choosable =
     promises.length > 0 && world.rules.choosePrimary(state, promises).kind === 'elect';
   agent.choosableSince = choosable ? (agent.choosableSince ?? world.now) : null;
-  const elected = agent.health.of(currentPrimaryship(state)?.primary ?? '');
+  const elected = agent.health.of(currentPrimaryTerm(state)?.primary ?? '');
   if (elected && isPromotionProgressing(elected.health)) agent.progressedAt = elected.heardAtMs;
   return {
     self: node.name,

@@ -2,7 +2,7 @@
 import { collectGtids } from '@radondb/api';
 import type { Span } from '@radondb/backup/archiver';
 import { isDiscarded, newestWriter } from '../../../../lib/backup/src/archiver/discarded.ts';
-import { currentPrimaryship } from '../../../src/ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../../src/ha/core/cluster-log.ts';
 import type { Tx } from '../model/mysql.ts';
 import type { Node } from '../model/node.ts';
 
@@ -21,7 +21,7 @@ export class ModelArchive {
   upload(node: Node): void {
     const { state, memory, mysql } = node;
     if (!node.running || node.holdsNow(memory.serving) !== state.epoch) return;
-    const { epoch, uuid, base } = currentPrimaryship(state)!;
+    const { epoch, uuid, base } = currentPrimaryTerm(state)!;
     const writer = { term: state.site!.term, epoch, uuid, base };
     const newest = newestWriter([writer, ...this.spans.map((it) => it.writer)]);
     this.#spans = new Map([...this.#spans].filter(([span]) => !isDiscarded(span, newest)));

@@ -4,7 +4,7 @@ import type { SiteSettings, SiteStatus, SiteToken, SiteWriter } from '@radondb/a
 import {
   type ClusterEntry,
   type ClusterState,
-  currentPrimaryship,
+  currentPrimaryTerm,
   lastOpened,
   quorumOf,
 } from '../../../src/ha/core/cluster-log.ts';
@@ -330,7 +330,7 @@ export class SiteWorld extends World {
   }
 
   get lead(): Node | null {
-    const current = currentPrimaryship(this.truth);
+    const current = currentPrimaryTerm(this.truth);
     return current && this.node(current.primary);
   }
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
-import { LEAST_REPLAY_BYTES } from '@radondb/backup/restore';
+import { MIN_REPLAY_BYTES } from '@radondb/backup/restore';
 import { aFolder } from '../../../../lib/backup/test/archiver/an-archive.ts';
 import { freeMemoryBytes } from '../../../src/features/backup/restore/free-memory.ts';
 import {
@@ -78,7 +78,7 @@ describe('the disk and memory budget of a restore', () => {
 describe('the server of a backup Job', () => {
   it('grows with the free memory, and still starts with little', () => {
     assert.equal(jobServerMemory(4 * GIB + 64 * MIB), 0.85 * 4 * GIB);
-    assert.equal(jobServerMemory(0), LEAST_REPLAY_BYTES);
+    assert.equal(jobServerMemory(0), MIN_REPLAY_BYTES);
   });
 });
 

@@ -25,7 +25,7 @@ import { asCluster } from '../../kube/clusters.ts';
 import type { KubeAccess } from '../../kube/connect.ts';
 import { mergePatch } from '../../kube/field-manager.ts';
 import type { KubeOptions } from '../../kube/kube-options.ts';
-import { isPassing } from '../../kube/patient-look.ts';
+import { isTransient } from '../../kube/patient-look.ts';
 import { connectToPrimary } from '../../transfer/connection.ts';
 import { withEndpoint } from '../../with-endpoint.ts';
 import { definerOpener } from './definers.ts';
@@ -52,8 +52,8 @@ export class Routes {
 
   /** In Kubernetes, it leads to the pod that is the primary now. */
   async to(cluster: string): Promise<CommandRoute> {
-    const { isBox, namespace } = this.#access;
-    const name = isBox ? localName({ namespace, name: cluster }) : cluster;
+    const { isLocal, namespace } = this.#access;
+    const name = isLocal ? localName({ namespace, name: cluster }) : cluster;
     const release = new AbortController();
     let held = Promise.resolve();
     const login = await new Promise<Login>((resolve, reject) => {
@@ -95,7 +95,7 @@ export class Routes {
       throw new UnreachableError(messageOf(error));
     };
     const passing = (error: unknown): never => {
-      if (isPassing(error)) unreachable(error);
+      if (isTransient(error)) unreachable(error);
       throw error;
     };
     return {

@@ -38,7 +38,7 @@ export async function restoreTables(
   name: string,
   options: TableOptions,
 ): Promise<void> {
-  limitGarbage(!access.isBox);
+  limitGarbage(!access.isLocal);
   const cluster = await getCluster(access, name);
   const routes = new Routes(context, options, access, name);
   await using watcher = await Watcher.open(
@@ -47,7 +47,7 @@ export async function restoreTables(
     `${access.command} restart ${name}${access.place}`,
   );
   const clusters = { group: 'radondb.com', resource: 'mysqlclusters', verbs: [] };
-  const mayPatch = !watcher.isBlind && (access.isBox || (await mayI(access, clusters, 'patch')));
+  const mayPatch = !watcher.isBlind && (access.isLocal || (await mayI(access, clusters, 'patch')));
   const warned = new Set<string>();
   const warn = (text: string): void => {
     if (!warned.has(text))

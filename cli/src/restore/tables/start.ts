@@ -66,7 +66,7 @@ export async function recordRestore(
       clusterId: cluster.status?.clusterId ?? '',
       scratch: { name: metadata.name, uid: metadata.uid },
       asks: !command.isConfirmed && canConfirm(),
-      checksRoom: !access.isBox,
+      checksRoom: !access.isLocal,
     };
     await begin(watcher, request);
     return request;
@@ -118,7 +118,7 @@ export async function startJob(
   if (watcher.whyInMemory !== null) return `A Job requires ${watcher.whyInMemory}`;
   for (const verb of ['create', 'get', 'delete'])
     if (
-      !access.isBox &&
+      !access.isLocal &&
       !(await mayI(access, { group: 'batch', resource: 'jobs', verbs: [] }, verb))
     )
       return 'A Job requires permission to create, get and delete Jobs';
@@ -156,7 +156,7 @@ async function untilPod(
     const found = await getIfExists(access, PODS, memberName(scratch, 0));
     if (found === undefined) continue;
     const pod = found['spec'] as V1PodSpec;
-    if (!access.isBox) return { pod, addresses: undefined };
+    if (!access.isLocal) return { pod, addresses: undefined };
     const own = await addressOf(scratch).catch(() => null);
     if (own !== null) return { pod, addresses: { [name]: await addressOf(name), [scratch]: own } };
   }

@@ -5,7 +5,7 @@ import {
   type AccountsAnswer,
   type AccountsRequest,
   authoritySecretName,
-  MOST_VOTERS,
+  MAX_VOTERS,
   memberNames,
   ProtocolError,
   recordOf,
@@ -107,7 +107,7 @@ async function ask(
 /** The primary in the status comes first, because the status is nearly always current. */
 function membersInOrder({ metadata, status }: KubeObject): string[] {
   const primary = recordOf(status)['primary'];
-  const all = memberNames(metadata.name, MOST_VOTERS);
+  const all = memberNames(metadata.name, MAX_VOTERS);
   return typeof primary === 'string'
     ? [primary, ...all.filter((name) => name !== primary)]
     : [...all];
@@ -126,6 +126,6 @@ export function objectsOf(
     }
   };
   collect(SECRETS, [tlsSecretName(name), authoritySecretName(name)]);
-  collect(PODS, memberNames(name, MOST_VOTERS));
+  collect(PODS, memberNames(name, MAX_VOTERS));
   return found;
 }

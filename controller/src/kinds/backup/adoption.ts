@@ -34,10 +34,10 @@ export function planAdoption(seen: BackupObservation): BackupPlan | null {
   const { backup, home, nowMs } = seen;
   const origin = readOrigin(backup);
   if (!hasReturned(seen, origin)) return planOrigin(seen, origin);
-  const write = (status: BackupStatus, upkeepAtMs: number | null): BackupPlan => {
+  const write = (status: BackupStatus, housekeepingAtMs: number | null): BackupPlan => {
     const { conditions = [] } = backup.status ?? {};
     const next = withConditions(backup, { ...status, conditions }, null, nowMs);
-    return { do: 'write-status', status: next, events: [], isSettled: true, upkeepAtMs };
+    return { do: 'write-status', status: next, events: [], isSettled: true, housekeepingAtMs };
   };
   const why = origin === null ? UNKNOWN : whyNotAdopted(seen, origin);
   if (origin !== null && home !== undefined && why === null)

@@ -1,11 +1,16 @@
 /**
- * Upkeep records the cluster's spec and retention policy in the store, and deletes expired backups.
- * Every backup Job does it. This file builds the request, and decides when a separate Job is
- * needed. Pure.
+ * Housekeeping records the cluster's spec and retention policy in the store, and deletes expired
+ * backups. Every backup Job does it. This file builds the request, and decides when a separate Job
+ * is needed. Pure.
  */
 import { createHash } from 'node:crypto';
 import { parseDurationMs } from '@radondb/api';
-import { KEEPERS, type RetentionPolicy, scheduleKeeper, type Upkeep } from '@radondb/api/backup';
+import {
+  type Housekeeping,
+  KEEPERS,
+  type RetentionPolicy,
+  scheduleKeeper,
+} from '@radondb/api/backup';
 import { AUTOMATIC_LABEL, DEFAULT_KEEP, SCHEDULE_LABEL } from '@radondb/api/v1';
 import { validateBackupSchedule } from '@radondb/api/validate';
 import type { KubeObject } from '@radondb/kube';
@@ -20,16 +25,16 @@ const AFTER_FAILURE_MS = 3_600_000;
  * The request must fit in an environment variable. Newer backups record their keeper when they are
  * taken, so they can be omitted.
  */
-const MOST_EXPIRING_IDS = 2_000;
+const MAX_EXPIRING_IDS = 2_000;
 
-export interface UpkeepObservation {
+export interface HousekeepingObservation {
   readonly cluster: SourceCluster | null;
   /** All Backups of the cluster, oldest first. */
   readonly backups: readonly StoredBackup[];
   readonly schedules: readonly KubeObject[];
 }
 
-export function upkeepOf(seen: UpkeepObservation): Upkeep {
+export function housekeepingOf(seen: HousekeepingObservation): Housekeeping {
   if (seen.cluster === null) return {};
   // These can contain secrets, and the way in which a cluster began does not apply to its copies.
   const { initSql: _sql, pod: _pod, bootstrap: _bootstrap, ...spec } = seen.cluster.object.spec;
@@ -51,8 +56,8 @@ export function keeperOfObject({ metadata: { labels = {} } }: KubeObject): strin
 }
 
 /** Changes when the store's record of the spec or of the policy is out of date. */
-export function upkeepDigest(seen: UpkeepObservation): string {
-  const { spec, policy } = upkeepOf(seen);
+export function housekeepingDigest(seen: HousekeepingObservation): string {
+  const { spec, policy } = housekeepingOf(seen);
   // An autoscaler changes the number of readers all day.
   const settings = { ...spec, readers: undefined };
   // Removing the label of a scheduled Backup pins it, which the store must record.
@@ -63,10 +68,10 @@ export function upkeepDigest(seen: UpkeepObservation): string {
 }
 
 /** The Backup whose Jobs apply retention between backups: the newest one that is stored. */
-export function upkeepOwner({
+export function housekeepingOwner({
   cluster,
   backups,
-}: Omit<UpkeepObservation, 'schedules'>): StoredBackup | undefined {
+}: Omit<HousekeepingObservation, 'schedules'>): StoredBackup | undefined {
   if (cluster === null || cluster.spec.paused || isStandby(cluster.object.status)) return undefined;
   return currentBackups(cluster, backups).findLast(
     ({ metadata, status }) => status?.id !== undefined && metadata.deletionTimestamp === undefined,
@@ -77,8 +82,11 @@ export function upkeepOwner({
  * When the Backup starts a Job for retention, or null. After an upgrade of the operator, the first
  * run is that of the next backup, so that a fleet does not start all its Jobs at once.
  */
-export function upkeepDueMs(seen: UpkeepObservation, backup: StoredBackup): number | null {
-  if (upkeepOwner(seen)?.metadata.uid !== backup.metadata.uid) return null;
+export function housekeepingDueMs(
+  seen: HousekeepingObservation,
+  backup: StoredBackup,
+): number | null {
+  if (housekeepingOwner(seen)?.metadata.uid !== backup.metadata.uid) return null;
   const runs = seen.backups.flatMap(({ status }) =>
     status?.retention?.at ? [status.retention] : [],
   );
@@ -86,11 +94,15 @@ export function upkeepDueMs(seen: UpkeepObservation, backup: StoredBackup): numb
     runs.toSorted((a, b) => (a.at ?? '').localeCompare(b.at ?? '')).at(-1) ?? {};
   if (at === undefined) return null;
   if (digest === undefined) return Date.parse(at) + AFTER_FAILURE_MS;
-  return Date.parse(at) + (digest === upkeepDigest(seen) ? EVERY_MS : 0);
+  return Date.parse(at) + (digest === housekeepingDigest(seen) ? EVERY_MS : 0);
 }
 
 /** Undefined if a schedule is invalid, because it may ask for more than the others. */
-function policyOf({ cluster, backups, schedules }: UpkeepObservation): RetentionPolicy | undefined {
+function policyOf({
+  cluster,
+  backups,
+  schedules,
+}: HousekeepingObservation): RetentionPolicy | undefined {
   const valid = schedules.flatMap((it) => validateBackupSchedule(it).value ?? []);
   if (valid.length < schedules.length) return undefined;
   const rules = valid.map(({ metadata, spec }) => {
@@ -101,7 +113,7 @@ function policyOf({ cluster, backups, schedules }: UpkeepObservation): Retention
   // The store is not compared, because another endpoint or claim can lead to the same objects.
   const stored = backups.filter((it) => it.status?.id !== undefined && !isSnapshot(it));
   const isPinned = (it: StoredBackup): boolean => keeperOfObject(it) === KEEPERS.pinned;
-  const expiring = stored.filter((it) => !isPinned(it)).slice(0, MOST_EXPIRING_IDS);
+  const expiring = stored.filter((it) => !isPinned(it)).slice(0, MAX_EXPIRING_IDS);
   const disputed = disputedIds(backups);
   const keepers: Record<string, string[]> =
     disputed.size > 0 ? { [KEEPERS.pinned]: [...disputed] } : {};

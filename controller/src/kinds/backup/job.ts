@@ -46,7 +46,7 @@ const SERVER_MIB = 768;
 const SERVER_RESOURCES = { requests: { cpu: '100m', memory: `${SERVER_MIB}Mi` } };
 /** The members' limit may be far above what the Job has reserved on its node. */
 const SERVER_BUDGET = { name: JOB_VARIABLES.memoryBudget, value: String(SERVER_MIB * 1024 ** 2) };
-const LEAST_MEMORY_LIMIT = '1Gi';
+const MIN_MEMORY_LIMIT = '1Gi';
 const DELETE_RESOURCES = { requests: { cpu: '100m', memory: '128Mi' } };
 
 export interface JobInput {
@@ -179,7 +179,7 @@ export function resourcesOf(cluster: SourceCluster | null, runsServer: boolean) 
   const { cpu, memory } = cluster?.spec.mysql.resources.limits ?? {};
   const limits = {
     ...(cpu !== undefined && { cpu: atLeast(requests.cpu, cpu) }),
-    ...(memory !== undefined && { memory: atLeast(LEAST_MEMORY_LIMIT, memory) }),
+    ...(memory !== undefined && { memory: atLeast(MIN_MEMORY_LIMIT, memory) }),
   };
   return resourcesAsTexts(Object.keys(limits).length > 0 ? { requests, limits } : { requests });
 }

@@ -19,11 +19,11 @@ import {
 } from '@radondb/kube/resources';
 import type { Kind } from '../kind.ts';
 import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../stored-backups.ts';
+import { keeperOfObject } from './housekeeping.ts';
 import { fetchProgress } from './job-run.ts';
 import { PROVEN_BACKUPS } from './proof.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { createBackupReconcile } from './reconcile.ts';
-import { keeperOfObject } from './housekeeping.ts';
 
 /** A Backup that waits for its cluster or for another Backup is reconciled every second. */
 export const backupKind: Kind = {
@@ -39,7 +39,7 @@ export const backupKind: Kind = {
         .filter(({ status }) => status?.id !== undefined && status.snapshot === undefined)
         .slice(-PROVEN_BACKUPS)
         .map(({ metadata }) => keyOf(metadata));
-    const upkeep = (resource: Resource, clusterOf: (object: KubeObject) => string) =>
+    const housekeeping = (resource: Resource, clusterOf: (object: KubeObject) => string) =>
       keysFrom({
         source: caches.of(resource),
         keysOf: (object) => newestOf(clusterOf(object)),
@@ -55,9 +55,11 @@ export const backupKind: Kind = {
       ...[JOBS, PERSISTENT_VOLUME_CLAIMS].map((child) =>
         keysFrom({ source: caches.of(child), keysOf: ownerKeys, isDependent: true }),
       ),
-      upkeep(BACKUPS, (it) => (keeperOfObject(it) === KEEPERS.pinned ? clusterKeyOf(it) : '')),
-      upkeep(BACKUP_SCHEDULES, clusterKeyOf),
-      upkeep(MYSQL_CLUSTERS, ({ metadata }) => keyOf(metadata)),
+      housekeeping(BACKUPS, (it) =>
+        keeperOfObject(it) === KEEPERS.pinned ? clusterKeyOf(it) : '',
+      ),
+      housekeeping(BACKUP_SCHEDULES, clusterKeyOf),
+      housekeeping(MYSQL_CLUSTERS, ({ metadata }) => keyOf(metadata)),
       // Each Backup may have to look for its files in another store.
       keysFrom({
         source: caches.of(MYSQL_CLUSTERS),

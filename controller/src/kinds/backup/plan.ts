@@ -27,6 +27,12 @@ import {
 import { CLAIM_REFUSED, usesVolume } from './claim.ts';
 import { withConditions } from './conditions.ts';
 import { whyHistoryUnknown } from './history-check.ts';
+import {
+  housekeepingDigest,
+  housekeepingDueMs,
+  housekeepingOf,
+  keeperOfObject,
+} from './housekeeping.ts';
 import { describeResources, type JobInput, jobNameOf } from './job.ts';
 import type { JobRun } from './job-run.ts';
 import { afterSearch, isSearchDue, isSearching, searchOf } from './moved.ts';
@@ -37,7 +43,6 @@ import { inCurrentTimeline } from './protection.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 import { snapshotTask } from './snapshot-plan.ts';
 import { type SourceCluster, whyNoStore, whyNotAvailable } from './source-cluster.ts';
-import { keeperOfObject, upkeepDigest, upkeepDueMs, upkeepOf } from './housekeeping.ts';
 
 export interface BackupObservation {
   readonly nowMs: number;
@@ -63,9 +68,9 @@ export type BackupPlan =
       readonly do: 'write-status';
       readonly status: BackupStatus;
       readonly events: readonly BackupEvent[];
-      /** Nothing is left to do until the object changes, or until `upkeepAtMs`. */
+      /** Nothing is left to do until the object changes, or until `housekeepingAtMs`. */
       readonly isSettled: boolean;
-      readonly upkeepAtMs: number | null;
+      readonly housekeepingAtMs: number | null;
     };
 
 export function planBackup(seen: BackupObservation): BackupPlan {
@@ -85,7 +90,7 @@ export function planBackup(seen: BackupObservation): BackupPlan {
     status: withConditions(backup, withPod(next, seen), waiting, nowMs),
     events: [],
     isSettled: isSettled({ ...seen, backup: { ...backup, status: next } }),
-    upkeepAtMs: upkeepDueMs(seen, backup),
+    housekeepingAtMs: housekeepingDueMs(seen, backup),
   });
   const { job, progress, ...idle } = status;
   if (job === undefined) return write(...searchOrStart(seen, idle));
@@ -218,7 +223,7 @@ function start(
   const at = new Date(nowMs).toISOString();
   // An earlier problem stays until this run has a result, so that its alert is not interrupted.
   const { deleted = [], problem } = status.retention ?? {};
-  const retention = { deleted, ...(problem && { problem }), at, digest: upkeepDigest(seen) };
+  const retention = { deleted, ...(problem && { problem }), at, digest: housekeepingDigest(seen) };
   const isCopy = copiesData(backup, task);
   const started = {
     ...status,
@@ -243,7 +248,7 @@ function start(
 function backgroundTask(seen: BackupObservation): BackupTask | null {
   const { backup, backups, nowMs } = seen;
   // A backup that is about to start applies retention itself.
-  if ((upkeepDueMs(seen, backup) ?? Infinity) <= nowMs && !backups.some(isUnfinished))
+  if ((housekeepingDueMs(seen, backup) ?? Infinity) <= nowMs && !backups.some(isUnfinished))
     return 'retain';
   return proofTurn(seen) === 'due' ? 'prove' : null;
 }
@@ -311,7 +316,7 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
   const settings = cluster?.spec.backup;
   if (settings === undefined) return null;
   if (task === 'prove') return { kind: task, id };
-  if (task === 'retain') return { kind: task, ...upkeepOf(seen) };
+  if (task === 'retain') return { kind: task, ...housekeepingOf(seen) };
   if (isSnapshot(backup)) return snapshotTask(backup);
   const bandwidth = readQuantity(settings.job?.maxBandwidth ?? '');
   return {
@@ -321,6 +326,6 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
     // A second Job verifies, so the backup is recorded as soon as it is stored.
     verify: false,
     ...(bandwidth !== null && { maxBytesPerSecond: Math.floor(bandwidth) }),
-    ...upkeepOf(seen),
+    ...housekeepingOf(seen),
   };
 }

@@ -91,10 +91,10 @@ export function createBackupReconcile(deps: BackupDeps): Reconcile {
         for (const event of plan.events)
           deps.events.record({ regarding: backup, action: 'Reconcile', ...event });
         if (!plan.isSettled) return { outcome: 'in progress', ...again };
-        if (plan.upkeepAtMs === null) return { outcome: 'up to date' };
+        if (plan.housekeepingAtMs === null) return { outcome: 'up to date' };
         return {
           outcome: 'up to date',
-          requeueAfterMs: Math.max(again.requeueAfterMs, plan.upkeepAtMs - deps.now()),
+          requeueAfterMs: Math.max(again.requeueAfterMs, plan.housekeepingAtMs - deps.now()),
         };
     }
   };

@@ -66,7 +66,7 @@ export async function withSnapshot(
   let step = planSnapshot({ ...seen, snapshot });
   if (step?.do === 'choose-donor') step = await chooseDonor(context, seen);
   else if (step?.do === 'create') step = await create(context, seen);
-  const write = { do: 'write-status', isSettled: false, upkeepAtMs: null } as const;
+  const write = { do: 'write-status', isSettled: false, housekeepingAtMs: null } as const;
   if (step?.do === 'record')
     return {
       ...write,
@@ -78,7 +78,7 @@ export async function withSnapshot(
     return { ...write, status: withConditions(backup, step.status, waiting, nowMs), events: [] };
   }
   const isWatched = plan.do === 'write-status' && backup.status?.snapshot !== undefined;
-  return isWatched ? { ...plan, upkeepAtMs: nowMs + POLL_MS } : plan;
+  return isWatched ? { ...plan, housekeepingAtMs: nowMs + POLL_MS } : plan;
 }
 
 /** Deletes the snapshot of a failed attempt. If this is missed, it goes with the Backup. */

@@ -11,7 +11,7 @@ import {
   configMapName,
   FIRST_DEFAULTS_VERSION,
   LATEST_DEFAULTS_VERSION,
-  MOST_VOTERS,
+  MAX_VOTERS,
   type MysqlCluster,
   type MysqlClusterStatus,
   memberNames,
@@ -118,7 +118,7 @@ function defaultsVersionOf({ cluster, objects }: Observation): number {
   const set = objects.get(objectKey('StatefulSet', statefulSetName(name)));
   const templates: unknown = recordOf(set?.['spec'])['volumeClaimTemplates'];
   const claim: unknown =
-    memberNames(name, MOST_VOTERS)
+    memberNames(name, MAX_VOTERS)
       .map((member) => objects.get(objectKey('PersistentVolumeClaim', claimName(member))))
       .find((it) => it !== undefined) ?? (Array.isArray(templates) ? templates[0] : undefined);
   if (claim === undefined) return LATEST_DEFAULTS_VERSION;
@@ -217,7 +217,7 @@ function volumesOf({ cluster, objects }: Observation): {
   readonly count: number;
   readonly hasGap: boolean;
 } {
-  const claims = memberNames(cluster.metadata.name, MOST_VOTERS).map((member) =>
+  const claims = memberNames(cluster.metadata.name, MAX_VOTERS).map((member) =>
     objects.get(objectKey('PersistentVolumeClaim', claimName(member))),
   );
   const ids = claims.map((claim) => claim?.metadata.labels?.[CLUSTER_ID_LABEL]);

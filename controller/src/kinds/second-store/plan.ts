@@ -10,10 +10,10 @@ import {
   DEFAULT_COPY_WINDOW,
 } from '@radondb/api/v1';
 import { contentDigest } from '../../content-digest.ts';
+import { housekeepingOf } from '../backup/housekeeping.ts';
 import type { JobRun } from '../backup/job-run.ts';
 import { currentBackups } from '../backup/protection.ts';
 import type { SourceCluster } from '../backup/source-cluster.ts';
-import { upkeepOf } from '../backup/housekeeping.ts';
 import {
   awaitsSecondStore,
   inspectionId,
@@ -98,13 +98,17 @@ function taskOf(seen: CopyObservation, run: Run, { lastRun }: BackupCopyStatus):
   const { cluster, first, copy, status } = seen;
   const path = copy.store.volume?.path;
   if (awaitsSecondStore(status)) return { kind: 'inspect-copy', ...(path && { path }) };
-  const { policy: _ofFirstStore, ...upkeep } = upkeepOf({ cluster, backups: [], schedules: [] });
+  const { policy: _ofFirstStore, ...housekeeping } = housekeepingOf({
+    cluster,
+    backups: [],
+    schedules: [],
+  });
   return {
     kind: 'copy',
     source: first,
     windowMs: parseDurationMs(copy.recoveryWindow ?? DEFAULT_COPY_WINDOW),
     isComplete: lastRun?.settings !== run.settings || lastRun.request !== run.request,
-    ...upkeep,
+    ...housekeeping,
   };
 }
 

@@ -1,6 +1,6 @@
 /** What a proxy asks an agent about sessions, because their own accounts may not read it. */
 import { type Static, Type } from 'typebox';
-import { MOST_INSPECTED_SESSIONS } from '../proxy.ts';
+import { MAX_INSPECTED_SESSIONS } from '../proxy.ts';
 import { makeParser } from '../schema/checker.ts';
 import { count, flag, orNull, text, textOrNull } from './parts.ts';
 import { refusing } from './protocol-error.ts';
@@ -8,7 +8,7 @@ import { refusing } from './protocol-error.ts';
 const id = Type.Integer({ minimum: 0, maximum: 2 ** 32 });
 
 const inspectRequest = Type.Object({
-  ids: Type.Array(id, { minItems: 1, maxItems: MOST_INSPECTED_SESSIONS }),
+  ids: Type.Array(id, { minItems: 1, maxItems: MAX_INSPECTED_SESSIONS }),
 });
 const inspectAnswer = Type.Object({
   /** The names of the server's session variables. */

@@ -43,7 +43,7 @@ export const JOB_EXIT_CODES = Object.freeze({ failed: 1, permanent: 78 });
 /** Small segments wait ten minutes for their merge, so the copy is less than 15 minutes behind. */
 export const COPY_EVERY_MS = 3 * 60_000;
 
-const upkeepSchema = Type.Object({
+const housekeepingSchema = Type.Object({
   /** Without it, nothing is deleted. */
   policy: Type.Optional(policySchema),
   /** It is recorded in the store. */
@@ -65,7 +65,7 @@ const taskSchema = Type.Union([
     maxBytesPerSecond: Type.Optional(Type.Integer({ minimum: 1 })),
     verify: flag,
     // Applied before the backup, and again after it and its verification.
-    ...upkeepSchema.properties,
+    ...housekeepingSchema.properties,
   }),
   /** Like `backup`, but `RADONDB_DATA_DIR` is a volume that was created from the snapshot. */
   Type.Object({
@@ -86,7 +86,7 @@ const taskSchema = Type.Union([
   Type.Object({ kind: Type.Literal('prove'), id: backupIdSchema }),
   /** Reports the backup whose owner has this UID. `id` is its ID, if that is known. */
   Type.Object({ kind: Type.Literal('find'), uid: text, id: Type.Optional(text) }),
-  Type.Object({ kind: Type.Literal('retain'), ...upkeepSchema.properties }),
+  Type.Object({ kind: Type.Literal('retain'), ...housekeepingSchema.properties }),
   Type.Object({
     kind: Type.Literal('delete'),
     id: backupIdSchema,
@@ -100,9 +100,9 @@ const taskSchema = Type.Union([
     windowMs: Type.Number({ minimum: 0 }),
     /** No segment waits for its merge. */
     isComplete: flag,
-    spec: upkeepSchema.properties.spec,
-    replaces: upkeepSchema.properties.replaces,
-    recipients: upkeepSchema.properties.recipients,
+    spec: housekeepingSchema.properties.spec,
+    replaces: housekeepingSchema.properties.replaces,
+    recipients: housekeepingSchema.properties.recipients,
   }),
   /** Whether the second store has anything of the cluster. `path` must exist in its volume. */
   Type.Object({ kind: Type.Literal('inspect-copy'), path: Type.Optional(text) }),
@@ -210,7 +210,7 @@ export const JOB_FAILURE_REASONS = Object.freeze({
 });
 
 export type JobFailureReason = keyof typeof JOB_FAILURE_REASONS;
-export type Upkeep = Static<typeof upkeepSchema>;
+export type Housekeeping = Static<typeof housekeepingSchema>;
 export type JobTask = Static<typeof taskSchema>;
 export type CopyTask = Extract<JobTask, { kind: 'copy' | 'inspect-copy' }>;
 export type JobRequest = Static<typeof requestSchema>;

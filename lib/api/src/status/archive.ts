@@ -6,7 +6,7 @@ import type { MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { applierErrorOf, type ConditionDraft } from './view.ts';
 
 /** The status has a size limit, and each gap begins another period. */
-const MOST_WINDOWS = 20;
+const MAX_WINDOWS = 20;
 
 export interface ArchiveStatusInput {
   /** Whether the spec asks for an archive, and this site is the one that writes it. */
@@ -45,7 +45,7 @@ export function archiveStatus(input: ArchiveStatusInput): ArchiveStatus {
     return { conditions, fields: { ...fields, ...storeField(input, undefined) } };
   }
   const recoverable = report.windows
-    .slice(-MOST_WINDOWS)
+    .slice(-MAX_WINDOWS)
     .map(({ fromMs, toMs }) => ({ from: input.timeOf(fromMs), to: input.timeOf(toMs) }));
   const reason = report.backupNeeded ?? (areAppliersStopped(input) ? 'AppliersStopped' : null);
   const known = previous?.backupRequest;

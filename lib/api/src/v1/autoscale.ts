@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { MOST_READERS } from '../names.ts';
+import { MAX_READERS } from '../names.ts';
 import { quantitySchema } from './quantity.ts';
 import { closed, rules } from './structural.ts';
 import { DURATION_PATTERN } from './values.ts';
@@ -15,8 +15,8 @@ export const MINIMUM_MESSAGE = 'must not be greater than maxReplicas';
 
 const readerCount = (minimum: number) => ({
   minimum,
-  maximum: MOST_READERS,
-  'x-radondb-message': `must be ${minimum} to ${MOST_READERS} readers`,
+  maximum: MAX_READERS,
+  'x-radondb-message': `must be ${minimum} to ${MAX_READERS} readers`,
 });
 
 const duration = (name: Exclude<keyof typeof AUTOSCALE_DEFAULTS, 'minReplicas'>, text: string) =>

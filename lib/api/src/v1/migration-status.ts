@@ -3,7 +3,7 @@ import { type Static, Type } from 'typebox';
 import { listAtomic } from './structural.ts';
 
 /** The most entries in each list of the status. */
-export const MOST_LISTED = 20;
+export const MAX_LISTED = 20;
 
 const text = (description: string) => Type.String({ description });
 const count = (description: string) => Type.Integer({ description });

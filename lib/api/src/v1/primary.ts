@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { MOST_VOTERS } from '../names.ts';
+import { MAX_VOTERS } from '../names.ts';
 import { closed, listAtomic, listSet } from './structural.ts';
 import { DURATION_PATTERN } from './values.ts';
 
@@ -16,7 +16,7 @@ const voterSelectorSchema = (description: string) =>
             description: 'Name of a voter.',
             'x-radondb-message': 'must be the name of a voter, such as demo-0',
           }),
-          { ...listSet, maxItems: MOST_VOTERS, description: 'Voters by name.' },
+          { ...listSet, maxItems: MAX_VOTERS, description: 'Voters by name.' },
         ),
       ),
       zones: Type.Optional(
@@ -29,7 +29,7 @@ const voterSelectorSchema = (description: string) =>
           }),
           {
             ...listSet,
-            maxItems: MOST_VOTERS,
+            maxItems: MAX_VOTERS,
             description: 'Voters by the label topology.kubernetes.io/zone of their node.',
           },
         ),

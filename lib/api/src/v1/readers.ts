@@ -1,5 +1,5 @@
 import { Type } from 'typebox';
-import { MOST_READERS } from '../names.ts';
+import { MAX_READERS } from '../names.ts';
 import { autoscaleSchema } from './autoscale.ts';
 import { resourcesSchema } from './resources.ts';
 import { closed, rules } from './structural.ts';
@@ -28,10 +28,10 @@ export const readersSchema = Type.Object(
     replicas: Type.Optional(
       Type.Integer({
         minimum: 0,
-        maximum: MOST_READERS,
+        maximum: MAX_READERS,
         default: 0,
         description: 'Number of readers.',
-        'x-radondb-message': `must be 0 to ${MOST_READERS} readers`,
+        'x-radondb-message': `must be 0 to ${MAX_READERS} readers`,
       }),
     ),
     autoscale: Type.Optional(autoscaleSchema),

@@ -1,4 +1,4 @@
-import { MOST_VOTERS, memberNames } from '../names.ts';
+import { MAX_VOTERS, memberNames } from '../names.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { ProblemRule, WarningRule } from './rule.ts';
 
@@ -11,7 +11,7 @@ function invalid(field: string, message: string): FieldProblem {
 export const checkPrimary: ProblemRule = (cluster) => {
   const { primary, replicas } = cluster.spec;
   if (primary === undefined) return [];
-  const possible = memberNames(cluster, MOST_VOTERS);
+  const possible = memberNames(cluster, MAX_VOTERS);
   const unknown = ROLES.flatMap((role) =>
     (primary[role]?.members ?? []).flatMap((name, index) => {
       const message = `is not a voter of this cluster: voters are named ${possible[0]}, ${possible[1]} and so on`;
@@ -37,7 +37,7 @@ export const checkPrimary: ProblemRule = (cluster) => {
 export const warnOfAbsentVoters: WarningRule = (cluster) => {
   const { primary, replicas } = cluster.spec;
   if (primary === undefined || replicas === 0) return [];
-  const beyond = memberNames(cluster, MOST_VOTERS).slice(replicas);
+  const beyond = memberNames(cluster, MAX_VOTERS).slice(replicas);
   return ROLES.flatMap((role) => {
     const absent = (primary[role]?.members ?? []).filter((name) => beyond.includes(name));
     const message = `lists ${absent.join(', ')}, but the cluster has only ${replicas} voters`;

@@ -4,8 +4,8 @@ import type { FieldProblem } from '../schema/field-problem.ts';
 import type { ContainerAmounts } from '../v1/containers.ts';
 import type { ProblemRule, WarningRule } from './rule.ts';
 
-const LEAST_MEMORY = '512Mi';
-const LEAST_PROXY_MEMORY = '128Mi';
+const MIN_MEMORY = '512Mi';
+const MIN_PROXY_MEMORY = '128Mi';
 
 export const checkResources: ProblemRule = ({ spec }) => [
   ...checkAmounts('spec.mysql.resources', spec.mysql.resources),
@@ -31,16 +31,16 @@ export const warnOfCpuLimit: WarningRule = ({ spec }) => {
 function checkProxyAmounts(resources: ContainerAmounts = {}): readonly FieldProblem[] {
   const path = 'spec.routing.proxy.resources';
   const { requests = {}, limits = {} } = resources;
-  if (parseQuantity(limits.memory ?? LEAST_PROXY_MEMORY) >= parseQuantity(LEAST_PROXY_MEMORY))
+  if (parseQuantity(limits.memory ?? MIN_PROXY_MEMORY) >= parseQuantity(MIN_PROXY_MEMORY))
     return checkAmounts(path, { requests, limits }, '0');
-  const message = `must be at least ${LEAST_PROXY_MEMORY}: the proxy runs out of memory with less`;
+  const message = `must be at least ${MIN_PROXY_MEMORY}: the proxy runs out of memory with less`;
   return [{ field: `${path}.limits.memory`, reason: 'FieldValueInvalid', message }];
 }
 
 export function checkAmounts(
   path: string,
   { requests, limits }: CompleteMysqlCluster['spec']['mysql']['resources'],
-  leastMemory: string = LEAST_MEMORY,
+  leastMemory: string = MIN_MEMORY,
 ): readonly FieldProblem[] {
   const problems: FieldProblem[] = [];
   const add = (field: string, message: string): void => {

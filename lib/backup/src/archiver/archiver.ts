@@ -1,6 +1,6 @@
 /**
- * The primary's archiver. The tail loop uploads new transactions. The upkeep loop runs `Upkeep`
- * periodically, and never delays the tail.
+ * The primary's archiver. The tail loop uploads new transactions. The housekeeping loop runs
+ * `Housekeeping` periodically, and never delays the tail.
  */
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -16,17 +16,17 @@ import { ArchiveIndex, type IndexLimits } from './archive-index.ts';
 import { listSegments, readSpans } from './catalog.ts';
 import type { Archive } from './chain.ts';
 import { isDiscarded } from './discarded.ts';
+import { Housekeeping } from './housekeeping.ts';
 import type { History } from './ledger.ts';
 import { Merger } from './merger.ts';
 import type { ArchiverState } from './messages.ts';
 import { Progress } from './progress.ts';
 import { Tail, type Watermark } from './tail.ts';
-import { Upkeep } from './housekeeping.ts';
 import type { ArchiveTarget } from './upload.ts';
 
 const TIMES = Object.freeze({
   /** Between surveys, and between markers. */
-  upkeepMs: 60_000,
+  housekeepingMs: 60_000,
   /** The shortest pause, while a backup or the filling of a hole is awaited. */
   eagerMs: 1_000,
   mergeMs: 600_000,
@@ -51,10 +51,10 @@ export class Archiver {
   readonly #parts: ArchiverParts;
   readonly #times: Readonly<Record<keyof typeof TIMES, number>>;
   readonly #progress: Progress;
-  readonly #upkeep: Upkeep;
+  readonly #housekeeping: Housekeeping;
   readonly #merger: Merger;
   readonly #index: ArchiveIndex;
-  readonly #errors = new Map<'tail' | 'upkeep', string>();
+  readonly #errors = new Map<'tail' | 'housekeeping', string>();
   #wake: () => void = () => {};
 
   constructor(parts: ArchiverParts, first: Watermark) {
@@ -65,11 +65,11 @@ export class Archiver {
     const options = { writer, signal, saves: true, limits: parts.limits };
     this.#index = new ArchiveIndex(store, timeline, options);
     this.#progress = new Progress(first);
-    this.#upkeep = new Upkeep(this.#progress, {
+    this.#housekeeping = new Housekeeping(this.#progress, {
       ...parts,
       index: this.#index,
       merger: this.#merger,
-      intervalMs: this.#times.upkeepMs,
+      intervalMs: this.#times.housekeepingMs,
     });
   }
 
@@ -81,7 +81,7 @@ export class Archiver {
   /** Resolves when the target's signal aborts. Failures are reported and retried. */
   async run(): Promise<void> {
     this.#parts.target.signal.addEventListener('abort', () => this.#wake(), { once: true });
-    await Promise.all([this.#tailLoop(), this.#upkeepLoop()]);
+    await Promise.all([this.#tailLoop(), this.#housekeepingLoop()]);
   }
 
   /** Archives the first watermark and ends. Failures are retried until the target's signal aborts. */
@@ -94,9 +94,9 @@ export class Archiver {
       // The survey of a large store can take longer than the agent waits.
       this.#publish();
       if (!this.#progress.isForeign() && this.#progress.watermark.atMs > 0)
-        await this.#upkeep.markIfDue();
-      await this.#upkeep.survey();
-      if (!this.#progress.isForeign()) await this.#upkeep.fillHoles();
+        await this.#housekeeping.markIfDue();
+      await this.#housekeeping.survey();
+      if (!this.#progress.isForeign()) await this.#housekeeping.fillHoles();
     };
     while (!(await this.#attempt('tail', work))) {
       await this.#pause(this.#times.retryMs);
@@ -153,8 +153,8 @@ export class Archiver {
     return { marker, spans: (await readSpans(store, segments, { signal, writer })).spans };
   }
 
-  async #upkeepLoop(): Promise<void> {
-    const { upkeepMs, eagerMs } = this.#times;
+  async #housekeepingLoop(): Promise<void> {
+    const { housekeepingMs, eagerMs } = this.#times;
     let previous: Pending | null = null;
     let sinceMs = 0;
     while (!this.#parts.target.signal.aborted) {
@@ -163,18 +163,18 @@ export class Archiver {
         await this.#pause(eagerMs / 10);
         continue;
       }
-      await this.#attempt('upkeep', () => this.#upkeep.runOnce());
+      await this.#attempt('housekeeping', () => this.#housekeeping.runOnce());
       const pending = this.#pending();
       if (!isDeepStrictEqual(pending, previous)) sinceMs = performance.now();
       previous = pending;
       // The longer nothing changes, the less often the store is surveyed.
       const backoffMs = Math.max(eagerMs, (performance.now() - sinceMs) / 10);
-      await this.#pause(pending === null ? upkeepMs : Math.min(upkeepMs, backoffMs));
+      await this.#pause(pending === null ? housekeepingMs : Math.min(housekeepingMs, backoffMs));
     }
   }
 
   #pending(): Pending | null {
-    if (this.#errors.has('upkeep')) return { kind: 'store-error' };
+    if (this.#errors.has('housekeeping')) return { kind: 'store-error' };
     if (this.#progress.isForeign()) return { kind: 'foreign-history' };
     if (this.#progress.caughtUp === null) return { kind: 'first-upload' };
     const { backups, windows } = this.#progress.ledger;
@@ -185,7 +185,7 @@ export class Archiver {
     return { kind: 'gap', needsBackup: !hasWindow, missing: String(missing) };
   }
 
-  async #attempt(loop: 'tail' | 'upkeep', work: () => Promise<void>): Promise<boolean> {
+  async #attempt(loop: 'tail' | 'housekeeping', work: () => Promise<void>): Promise<boolean> {
     try {
       await work();
       this.#errors.delete(loop);
@@ -209,15 +209,15 @@ export class Archiver {
       unprotected: String(subtractGtids(missing, this.#progress.ledger.restorable)),
       survey: backups && {
         hasBackup: backups.length > 0,
-        isUpgraded: this.#upkeep.isOfEarlierSeries(backups.at(-1)),
+        isUpgraded: this.#housekeeping.isOfEarlierSeries(backups.at(-1)),
         windows: open.map(({ fromMs, toMs }) => ({ fromMs, toMs })),
-        laterWrites: this.#upkeep.laterWrites,
-        check: this.#upkeep.check,
+        laterWrites: this.#housekeeping.laterWrites,
+        check: this.#housekeeping.check,
         failedReplay: windows.at(-1)?.stop?.gtid,
       },
       foreign: String(this.#progress.foreign),
-      error: this.#errors.get('tail') ?? this.#errors.get('upkeep') ?? null,
-      refusesDeletes: this.#upkeep.refusesDeletes,
+      error: this.#errors.get('tail') ?? this.#errors.get('housekeeping') ?? null,
+      refusesDeletes: this.#housekeeping.refusesDeletes,
       keepsVersions: this.#parts.target.store.keepsVersions === true,
       uploads: { ...this.#progress.uploads },
     });

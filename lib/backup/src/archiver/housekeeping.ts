@@ -13,7 +13,7 @@ import type { Merger } from './merger.ts';
 import type { Progress } from './progress.ts';
 import type { ArchiveTarget } from './upload.ts';
 
-interface UpkeepParts {
+interface HousekeepingParts {
   readonly target: ArchiveTarget;
   readonly series?: string | undefined;
   readonly index: ArchiveIndex;
@@ -23,17 +23,17 @@ interface UpkeepParts {
   readHistory(archive: Archive): Promise<History>;
 }
 
-export class Upkeep {
+export class Housekeeping {
   refusesDeletes = false;
   /** What the last survey found in the store. */
   check: StoreCheck | undefined;
   laterWrites: History['laterWrites'];
   readonly #progress: Readonly<Progress>;
-  readonly #parts: UpkeepParts;
+  readonly #parts: HousekeepingParts;
   /** When the last marker was written, and the time of the newest backup if the marker covers it. */
   #marked = { atMs: Number.NEGATIVE_INFINITY, backupMs: 0 };
 
-  constructor(progress: Readonly<Progress>, parts: UpkeepParts) {
+  constructor(progress: Readonly<Progress>, parts: HousekeepingParts) {
     this.#progress = progress;
     this.#parts = parts;
   }

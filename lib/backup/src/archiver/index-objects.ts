@@ -12,7 +12,7 @@ const FORMAT = 1;
 /** Numbers count down, so that a listing begins with the newest even if deletes are refused. */
 const FIRST_NUMBER = 9_999_999_999;
 const KEY = /\/(\d{10})-([0-9a-f]{32})\.json\.zst$/;
-const MOST_LISTED = 4;
+const MAX_LISTED = 4;
 
 export interface IndexContent {
   readonly chapters: readonly Chapter[];
@@ -42,7 +42,7 @@ export async function listIndexes(
 ): Promise<readonly string[]> {
   const keys: string[] = [];
   for await (const { key } of store.list(`${timeline}index/`, call))
-    if (KEY.test(key) && keys.push(key) === MOST_LISTED) break;
+    if (KEY.test(key) && keys.push(key) === MAX_LISTED) break;
   return keys;
 }
 

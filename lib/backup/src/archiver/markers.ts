@@ -11,7 +11,7 @@ import {
 
 const LISTINGS = 3;
 /** A store that refuses deletes keeps every marker. */
-const MOST_KEYS = 100;
+const MAX_KEYS = 100;
 
 /** The newest marker that is intact. Without one, the archive is known up to its last commit. */
 export async function readMarker(
@@ -61,7 +61,7 @@ async function newestKeys(
   const startAfter = known?.slice(0, -1);
   for await (const { key } of store.list(markersPrefix(timeline), { ...call, startAfter })) {
     if (parseMarkerKey(key) === null) continue;
-    if (keys.push(key) > MOST_KEYS) keys.shift();
+    if (keys.push(key) > MAX_KEYS) keys.shift();
     older += 1;
   }
   return { keys, older };
@@ -83,7 +83,7 @@ export async function writeMarker(
     // A deposed primary can still be running. It must not remove the marker of its successor.
     const isOlder =
       key !== own && other !== null && (other.term - term || other.epoch - epoch) <= 0;
-    if (isOlder && replaced.push(key) === MOST_KEYS) break;
+    if (isOlder && replaced.push(key) === MAX_KEYS) break;
   }
   return replaced;
 }

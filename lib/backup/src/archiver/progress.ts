@@ -1,4 +1,6 @@
-/** The state that the archiver's tail loop and upkeep loop share. Any `await` can change it. */
+/**
+ * The state that the archiver's tail loop and housekeeping loop share. Any `await` can change it.
+ */
 import {
   EMPTY_GTIDS,
   type GtidSet,
@@ -12,7 +14,7 @@ import { foreignGtids, Ledger } from './ledger.ts';
 import type { Tail, Watermark } from './tail.ts';
 import type { Uploaded } from './upload.ts';
 
-/** `Upkeep` changes it only through methods. */
+/** `Housekeeping` changes it only through methods. */
 export class Progress {
   readonly ledger: Ledger = new Ledger();
   readonly uploads = { segments: 0, bytes: 0, failures: 0 };

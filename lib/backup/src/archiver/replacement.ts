@@ -19,7 +19,7 @@ import { beganBefore, isSameCluster } from './lineage.ts';
 import { TimelineReader } from './timeline-reader.ts';
 
 /** They become the message of a condition. */
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** The archiver and every retention run call it, because a cluster may have only one of them. */
 export async function recordReplacement(
@@ -60,5 +60,5 @@ export async function readLaterWrites(
         found.push({ timeline: other.clusterId, transactions, untilMs, command });
     }
   }
-  return found.toSorted((a, b) => b.untilMs - a.untilMs).slice(0, MOST_NAMED);
+  return found.toSorted((a, b) => b.untilMs - a.untilMs).slice(0, MAX_NAMED);
 }

@@ -1,7 +1,7 @@
 /** B3: a backup enters a timeline only if the cluster has everything that the timeline has. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeForeignHistory } from '@radondb/api';
-import type { Upkeep } from '@radondb/api/backup';
+import type { Housekeeping } from '@radondb/api/backup';
 import { EMPTY_GTIDS, isEmptyGtids, parseGtidSet, unionGtids } from '@radondb/api/gtid';
 import { isContinued } from '../archiver/chain.ts';
 import { TimelineReader } from '../archiver/timeline-reader.ts';
@@ -20,7 +20,7 @@ const PAUSE_MS = 250;
 export async function requireOwnHistory(
   { store, timeline, signal, report }: Job,
   source: Pick<BackupSource, 'check'>,
-  spec?: Upkeep['spec'],
+  spec?: Housekeeping['spec'],
 ): Promise<void> {
   // Only the archive can tell the transactions that a site has discarded from a fork.
   if (spec?.sites !== undefined && spec.backup?.archive?.enabled === false) return;

@@ -1,5 +1,5 @@
 import { parseDurationMs } from '@radondb/api';
-import type { Upkeep } from '@radondb/api/backup';
+import type { Housekeeping } from '@radondb/api/backup';
 import { DEFAULT_BACKUP_MAX_AGE } from '@radondb/api/v1';
 import { windowMsOf } from '../backups/retention-plan.ts';
 import type { Job } from './job.ts';
@@ -9,7 +9,7 @@ const DAY_MS = 24 * 3_600_000;
 /** The start of the window is restored from a backup that is up to one interval older. */
 export async function describeShortLock(
   { store, signal }: Job,
-  { policy, spec }: Upkeep,
+  { policy, spec }: Housekeeping,
 ): Promise<string | undefined> {
   if (policy === undefined) return undefined;
   const intervalMs = parseDurationMs(spec?.backup?.maxAge ?? DEFAULT_BACKUP_MAX_AGE);

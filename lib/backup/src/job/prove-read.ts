@@ -14,7 +14,7 @@ import {
 import { UNLIMITED_MS, type Workplace, withPrivateServer } from '@radondb/mysql/server';
 import type { Job } from './job.ts';
 
-const MOST_THREADS = 4;
+const MAX_THREADS = 4;
 const ARGS = [
   '--performance-schema=OFF',
   '--event-scheduler=OFF',
@@ -48,7 +48,7 @@ export async function readSide(job: Job, options: SideOptions): Promise<Side> {
       const gtids = await executedGtids(first);
       if (!equalGtids(parseGtidSet(gtids), parseGtidSet(target.gtids)))
         throw new Error(`The GTID set of ${name} is ${gtids} instead of ${target.gtids}`);
-      const length = Math.min(MOST_THREADS, availableParallelism()) - 1;
+      const length = Math.min(MAX_THREADS, availableParallelism()) - 1;
       const others = await Promise.all(Array.from({ length }, () => openReader(login, signal)));
       const atMs = Date.parse(target.consistentAt);
       const data = await fingerprintData([first, ...others], atMs, (it) => {

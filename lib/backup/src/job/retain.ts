@@ -2,11 +2,11 @@
 
 import { separateCommand } from '@radondb/api';
 import {
+  type Housekeeping,
   type JobResult,
   type RetentionPolicy,
   type Timeline,
   timelineFolder,
-  type Upkeep,
 } from '@radondb/api/backup';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api/gtid';
 import { ArchiveIndex } from '../archiver/archive-index.ts';
@@ -36,7 +36,7 @@ type Retained = NonNullable<JobResult['retention']>;
 /** Runs a step whose failure is reported, and does not stop the other steps. */
 type Attempt = (step: () => Promise<unknown>) => Promise<void>;
 
-interface Order extends Upkeep {
+interface Order extends Housekeeping {
   /** Deletions that need a longer check of a backup are left to a later run. */
   readonly maxReadBytes?: number;
   /** The store is a copy, so no verification has read its bytes. */
@@ -55,7 +55,7 @@ interface Run {
  * Deletions come before writes, so that a full store recovers.
  * @param before the result of an earlier run in the same Job
  */
-export async function retain(job: Job, upkeep: Order, before?: Retained): Promise<Retained> {
+export async function retain(job: Job, housekeeping: Order, before?: Retained): Promise<Retained> {
   const { store, timeline, signal } = job;
   const {
     policy,
@@ -64,7 +64,7 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
     recipients = [],
     maxReadBytes = Infinity,
     isCopy = false,
-  } = upkeep;
+  } = housekeeping;
   job.report({ phase: 'Deleting', message: 'Deleting expired backups' });
   const deleted = new Set(before?.deleted);
   const errors: unknown[] = [];
@@ -91,7 +91,7 @@ export async function retain(job: Job, upkeep: Order, before?: Retained): Promis
     await attempt(() =>
       writeRecord(store, timeline, ['cluster', { spec, recipients }], { signal }),
     );
-  const warning = await describeShortLock(job, upkeep);
+  const warning = await describeShortLock(job, housekeeping);
   return {
     deleted: [...deleted].slice(-MAX_DELETIONS),
     ...(warning && { warning }),

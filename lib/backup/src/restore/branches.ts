@@ -7,7 +7,7 @@ import type { TimelineContent } from '../archiver/lineage.ts';
 import { RestoreError } from './errors.ts';
 
 /** Of the branches that consist of one backup, only the newest are listed. */
-const MOST_BACKUPS = 2;
+const MAX_BACKUPS = 2;
 
 export interface ChosenBranch {
   readonly content: TimelineContent;
@@ -30,7 +30,7 @@ export function chooseBranch(content: TimelineContent, point: RestorePoint): Cho
   }
   const unlisted = usable
     .filter((it) => it.content.archive.spans.length === 0)
-    .slice(0, -MOST_BACKUPS);
+    .slice(0, -MAX_BACKUPS);
   const choices = usable
     .filter((it) => !unlisted.includes(it))
     .flatMap((it) => {

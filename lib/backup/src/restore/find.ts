@@ -19,7 +19,7 @@ import type { Store } from '../store/store.ts';
 import { changesIn, statementsIn } from './find-in-segment.ts';
 import type { TimelineContent } from './plan.ts';
 
-const MOST_PROBLEMS = 5;
+const MAX_PROBLEMS = 5;
 const DAMAGE = ['ARCHIVE_DAMAGED', 'BackupDamaged', 'STORE_DENIED'];
 
 type Query = Omit<FindRequest, 'source'>;
@@ -109,7 +109,7 @@ async function search<T extends FoundStatement | FoundChange>(
   return {
     found: byTime(found).slice(-limit),
     isLimited: hasSkipped || found.size > limit,
-    problems: [...new Set(problems)].slice(0, MOST_PROBLEMS),
+    problems: [...new Set(problems)].slice(0, MAX_PROBLEMS),
     ...(resumeUs !== undefined && { resumeUs }),
   };
 }

@@ -7,7 +7,7 @@ export * from './plan.ts';
 export { writeRelayFile } from './relay-file.ts';
 export * from './replay.ts';
 export type { RestoredServer } from './replay-server.ts';
-export { LEAST_REPLAY_BYTES } from './replay-size.ts';
+export { MIN_REPLAY_BYTES } from './replay-size.ts';
 export * from './restore-data.ts';
 export * from './source.ts';
 export * from './timelines.ts';

@@ -8,17 +8,17 @@ const WORKER_MIB = 10;
 /** Events that wait for a worker, which keeps a second copy of their rows. A larger one passes alone. */
 const QUEUE_MIB = { least: 4, most: 128 } as const;
 const POOL_OVERHEAD = 1.08;
-const LEAST_POOL_MIB = 32;
+const MIN_POOL_MIB = 32;
 /** InnoDB rounds a larger pool up to a multiple of this, times the number of instances. */
 const CHUNK_MIB = 128;
-const LEAST_WORKERS = 2;
+const MIN_WORKERS = 2;
 /** It gives a buffer pool of 128 MiB. */
 const USUAL_BYTES = 390 * MIB;
 const REDO_MIB = { least: 100, most: 4_096 } as const;
 
-export const LEAST_REPLAY_BYTES =
+export const MIN_REPLAY_BYTES =
   Math.ceil(
-    BASE_MIB + 2 * QUEUE_MIB.least + LEAST_WORKERS * WORKER_MIB + LEAST_POOL_MIB * POOL_OVERHEAD,
+    BASE_MIB + 2 * QUEUE_MIB.least + MIN_WORKERS * WORKER_MIB + MIN_POOL_MIB * POOL_OVERHEAD,
   ) * MIB;
 
 export interface ReplayRoom {
@@ -45,14 +45,14 @@ export function sizeReplay(room: ReplayRoom): ReplaySize {
   const leftMib = (memoryBytes ?? USUAL_BYTES) / MIB - BASE_MIB;
   // The coordinator spins while no worker is free, so even two processors need many workers.
   const most = processors > 4 ? 32 : 16;
-  const workers = within(leftMib / 3 / WORKER_MIB, { least: LEAST_WORKERS, most });
+  const workers = within(leftMib / 3 / WORKER_MIB, { least: MIN_WORKERS, most });
   // Segments are compressed, and a row change also writes to indexes and the undo log.
   const changedMib = (archiveBytes * 16) / MIB;
   // A pool that can never fill only delays the start.
   const usefulMib = archiveBytes === 0 ? CHUNK_MIB : CHUNK_MIB + dataBytes / MIB + changedMib;
   const queueMib = within(leftMib / 24, QUEUE_MIB);
   const fitsMib = (leftMib - workers * WORKER_MIB - 2 * queueMib) / POOL_OVERHEAD;
-  const wanted = Math.max(LEAST_POOL_MIB, Math.floor(Math.min(usefulMib, fitsMib)));
+  const wanted = Math.max(MIN_POOL_MIB, Math.floor(Math.min(usefulMib, fitsMib)));
   const instances = within(wanted / 1024, { least: 1, most: 8 });
   const poolMib = wanted > CHUNK_MIB ? wanted - (wanted % (CHUNK_MIB * instances)) : wanted;
   const redoMib = within(Math.min(poolMib, changedMib, spareDiskBytes / MIB / 8), REDO_MIB);

@@ -11,7 +11,7 @@ const MARK = Buffer.from(
 const ZSTD_FRAME = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
 const CHECKSUM_BYTES = 4;
 /** The size of such a transaction, whether it is compressed or not. */
-const [LEAST_BYTES, MOST_BYTES] = [500, 16_384];
+const [MIN_BYTES, MAX_BYTES] = [500, 16_384];
 
 /** The result can be another transaction with the same bytes, which costs only a pause. */
 export async function findRecord(
@@ -22,7 +22,7 @@ export async function findRecord(
   let [from, to] = [0, 0];
   for (const transaction of transactions) {
     const { offset, end, kind } = transaction;
-    if (end - offset < LEAST_BYTES || end - offset > MOST_BYTES) continue;
+    if (end - offset < MIN_BYTES || end - offset > MAX_BYTES) continue;
     if (end > to) {
       from = offset;
       to = from + (await file.read(buffer, 0, buffer.length, from)).bytesRead;
@@ -37,7 +37,7 @@ function unpacked(bytes: Buffer): Buffer {
   for (let at = bytes.indexOf(ZSTD_FRAME); at >= 0; at = bytes.indexOf(ZSTD_FRAME, at + 1)) {
     try {
       const frame = bytes.subarray(at, -CHECKSUM_BYTES);
-      return zstdDecompressSync(frame, { maxOutputLength: MOST_BYTES });
+      return zstdDecompressSync(frame, { maxOutputLength: MAX_BYTES });
     } catch {
       // The content is too large for a record, or these bytes were part of a header.
     }

@@ -12,7 +12,7 @@ import {
 import { RestoreError } from './errors.ts';
 import { precedes, type RestorePlan } from './plan.ts';
 
-const MOST_LISTED = 5;
+const MAX_LISTED = 5;
 
 /**
  * The newest timeline that can contain the point, or else the one whose error explains best why
@@ -139,7 +139,7 @@ function overlap(a: TimelineContent, b: TimelineContent): boolean {
 }
 
 function listed(timelines: readonly TimelineContent[]): string {
-  const described = timelines.slice(-MOST_LISTED).map((timeline) => {
+  const described = timelines.slice(-MAX_LISTED).map((timeline) => {
     const { fromMs = 0, untilMs = 0 } = periodOf(timeline) ?? {};
     const period = [fromMs, untilMs].map((ms) => new Date(ms).toISOString()).join(' to ');
     const bytes = ownBackups(timeline).at(-1)?.data.bytes;

@@ -1,8 +1,8 @@
-import type { Upkeep } from '@radondb/api/backup';
+import type { Housekeeping } from '@radondb/api/backup';
 import type { Job } from '../job/job.ts';
 import type { Store } from '../store/store.ts';
 
-export interface CopyOrder extends Pick<Upkeep, 'spec' | 'recipients' | 'replaces'> {
+export interface CopyOrder extends Pick<Housekeeping, 'spec' | 'recipients' | 'replaces'> {
   /** The first store. It is only read. */
   readonly source: Store;
   /** The retention of the second store. */

@@ -95,7 +95,7 @@ async function surveysOf(t, store, last, { surveys }) {
         return history;
       },
       onState: (next) => (state = next),
-      times: { upkeepMs: 1, eagerMs: 10 },
+      times: { housekeepingMs: 1, eagerMs: 10 },
     },
     { gtids: upTo(last), purged: upTo(last), atMs: commitMsOf(last), monotonicMs: 0 },
   );

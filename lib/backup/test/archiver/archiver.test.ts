@@ -14,7 +14,7 @@ import { planRestore } from '../../src/restore/plan.ts';
 import { StoreError } from '../../src/store/store.ts';
 import { aMember, aStore, commitMsOf, download, FOLDER, gtids, WRITER } from './an-archive.ts';
 
-const TIMES = { upkeepMs: 40, eagerMs: 10, retryMs: 10 };
+const TIMES = { housekeepingMs: 40, eagerMs: 10, retryMs: 10 };
 const text = (numbers) => String(gtids(numbers));
 const chainOf = async (store) => followArchive(EMPTY_GTIDS, await readArchive(store, FOLDER));
 const elected = (epoch, base) => ({ ...WRITER, epoch, base: text(base) });
@@ -157,7 +157,7 @@ for (const refusesDeletes of [false, true]) {
         await caughtUp();
       }
       const count = async () => (await listSegments(store, FOLDER)).length;
-      if (refusesDeletes) await sleep(5 * TIMES.upkeepMs);
+      if (refusesDeletes) await sleep(5 * TIMES.housekeepingMs);
       await until(async (it) => it.error === null && (await count()) === (refusesDeletes ? 4 : 2));
     });
     const segments = (await chainOf(store)).spans.flatMap((span) => span.segments);
@@ -270,7 +270,7 @@ const backupOf = (numbers, second) => ({
 
 async function archiveBeforeDiscard(t) {
   const [store, member] = [aStore(t), aMember(t)];
-  const times = { upkeepMs: 60_000 };
+  const times = { housekeepingMs: 60_000 };
   await running(member, store, { writer: BEFORE_DISCARD, times }, async (archiver) => {
     for (const number of [1, 2, 3, 4]) {
       archiver.advance(member.commit(number).executed());

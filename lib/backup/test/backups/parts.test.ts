@@ -17,7 +17,7 @@ import { aJob, idOf } from './a-backup.ts';
 import { aKeptCopy, contentOf, watching } from './a-parted-backup.ts';
 import { aFolder, collect, inChunks } from './chunks.ts';
 
-const MOST_PARTS = { minPartBytes: 1 };
+const MAX_PARTS = { minPartBytes: 1 };
 const pathOf = ({ store, timeline }, name = '') =>
   join(store.description, backupFolder(timeline, idOf(5)), name);
 const killedAt = (job, part) => ({ ...job, store: watching(job.store, part) });
@@ -101,9 +101,9 @@ test('an encrypted upload continues, repeats at most a tenth, and reveals no tab
   const recipients = [await identityToRecipient(identities[0])];
   const [job, copy, target] = [await aJob(t), await aKeptCopy(t), await aFolder(t)];
   const [first, second] = [killedAt(job, 40), killedAt(job)];
-  await assert.rejects(copy.upload(first, { recipients, ...MOST_PARTS }), /killed/);
+  await assert.rejects(copy.upload(first, { recipients, ...MAX_PARTS }), /killed/);
   assert.deepEqual((await listBackups(job.store, job.timeline)).backups, []);
-  const manifest = await copy.upload(second, { recipients, ...MOST_PARTS });
+  const manifest = await copy.upload(second, { recipients, ...MAX_PARTS });
   assert.equal(manifest.data.parts.length, 80);
   assert.ok(first.store.parts.length + second.store.parts.length <= 88);
 
@@ -157,7 +157,7 @@ test('deleting an interrupted upload also frees its unfinished parts', async (t)
 });
 
 test('a download continues, repeats at most a tenth, and needs only the remaining space', async (t) => {
-  const { job, copy, manifest, target } = await aStoredBackup(t, MOST_PARTS);
+  const { job, copy, manifest, target } = await aStoredBackup(t, MAX_PARTS);
   const [first, second] = [watching(job.store, 40), watching(job.store)];
   await assert.rejects(unpackBackup(first, manifest, target), /killed/);
   assert.ok((await prepareDownload(manifest, target)) < manifest.data.diskBytes * 0.7);

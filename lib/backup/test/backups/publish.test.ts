@@ -18,13 +18,13 @@ const NEW = '22222222-2222-2222-2222-222222222222';
 const catalogOf = (job) => listBackups(job.store, job.timeline);
 
 test('B1: a clone is settled, pending or void according to the watermark', () => {
-  const primaryship = { epoch: 2, primary: 'b', uuid: NEW, base: `${OLD}:1-10`, barrier: '' };
+  const primaryTerm = { epoch: 2, primary: 'b', uuid: NEW, base: `${OLD}:1-10`, barrier: '' };
   const watermark = parseGtidSet(`${OLD}:1-10,${NEW}:1-5`);
-  const verdict = (gtids) => settlement(parseGtidSet(gtids), watermark, primaryship);
+  const verdict = (gtids) => settlement(parseGtidSet(gtids), watermark, primaryTerm);
   assert.equal(verdict(`${OLD}:1-10,${NEW}:1-5`), 'settled');
   assert.equal(verdict(`${OLD}:1-10,${NEW}:1-6`), 'pending');
   assert.equal(verdict(`${OLD}:1-11`), 'void');
-  assert.equal(settlement(parseGtidSet(`${OLD}:1`), null, primaryship), 'pending');
+  assert.equal(settlement(parseGtidSet(`${OLD}:1`), null, primaryTerm), 'pending');
 });
 
 test('B1, B2: nothing is stored before the clone is settled, and the manifest comes last', async (t) => {

@@ -5,9 +5,9 @@ import { containsGtids, EMPTY_GTIDS, subtractGtids } from '@radondb/api/gtid';
 import { ArchiveIndex } from '../../src/archiver/archive-index.ts';
 import { type ArchiveWriter, encodeSegmentHeader } from '../../src/archiver/format.ts';
 import { historyReader } from '../../src/archiver/history.ts';
+import { Housekeeping } from '../../src/archiver/housekeeping.ts';
 import { Progress } from '../../src/archiver/progress.ts';
 import { recordReplacement } from '../../src/archiver/replacement.ts';
-import { Upkeep } from '../../src/archiver/housekeeping.ts';
 import type { Window, World } from './world.ts';
 
 /** Positions in the history. */
@@ -23,7 +23,7 @@ export class Primary {
   files: number[];
   readonly #world: World;
   readonly #progress: Progress;
-  readonly #upkeep: Upkeep;
+  readonly #housekeeping: Housekeeping;
   #passed: number | undefined;
   #unmerged: (Cut & { readonly key: string })[] = [];
 
@@ -36,7 +36,7 @@ export class Primary {
     this.index = new ArchiveIndex(store, target.timeline, { writer, saves: true, limits });
     this.#progress = new Progress({ gtids: world.executed });
     const readHistory = historyReader(store, timeline, {}, { replaces, base: writer.base });
-    this.#upkeep = new Upkeep(this.#progress, {
+    this.#housekeeping = new Housekeeping(this.#progress, {
       target,
       index: this.index,
       intervalMs: 0,
@@ -76,19 +76,19 @@ export class Primary {
   }
 
   /** It ends with a survey, as a later round would: the status may lag by one round. */
-  async upkeep(): Promise<void> {
+  async housekeeping(): Promise<void> {
     await this.tail();
-    if (!this.ownsTimeline) await this.#upkeep.survey();
+    if (!this.ownsTimeline) await this.#housekeeping.survey();
     if (this.isForeign) return;
-    await this.#upkeep.markIfDue();
-    await this.#upkeep.survey();
+    await this.#housekeeping.markIfDue();
+    await this.#housekeeping.survey();
     const { archived } = this.#progress.ledger;
     const holes = this.#cuts((at) => !containsGtids(archived, this.#world.history[at].own));
     for (const cut of holes) {
       await this.#upload(cut);
       this.index.touch(cut.to);
     }
-    if (holes.length > 0) await this.#upkeep.survey();
+    if (holes.length > 0) await this.#housekeeping.survey();
   }
 
   async merge(): Promise<void> {

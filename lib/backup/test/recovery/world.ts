@@ -153,7 +153,7 @@ export class World {
   }
 
   async survey(): Promise<void> {
-    await this.as('primary', () => this.primary.upkeep());
+    await this.as('primary', () => this.primary.housekeeping());
   }
 
   /** @returns undefined if a store has failed */

@@ -7,7 +7,7 @@ import {
   replayMyCnf,
   settingArgs,
 } from '../../src/restore/replay-settings.ts';
-import { LEAST_REPLAY_BYTES, sizeReplay } from '../../src/restore/replay-size.ts';
+import { MIN_REPLAY_BYTES, sizeReplay } from '../../src/restore/replay-size.ts';
 
 it('assumes the settings of the backup, and those of the spec that it lacks', () => {
   const settings = {
@@ -78,7 +78,7 @@ it('sizes the server for its memory, its disk and the work', () => {
   assert.deepEqual(sizeOf({ memoryBytes: 16 * GIB, spareDiskBytes: 2 * GIB })[2], 256);
   assert.deepEqual(sizeOf({ memoryBytes: 16 * GIB, archiveBytes: 0 }).slice(0, 3), [128, 1, 100]);
   assert.equal(sizeOf({ memoryBytes: undefined })[0], 128);
-  for (let bytes = LEAST_REPLAY_BYTES; bytes < 9 * GIB; bytes += 37 * MIB) {
+  for (let bytes = MIN_REPLAY_BYTES; bytes < 9 * GIB; bytes += 37 * MIB) {
     const [poolMib, , , workers, queueMib] = sizeOf({ memoryBytes: bytes });
     assert.ok((149 + poolMib * 1.08 + workers * 10 + 2 * queueMib) * MIB <= bytes, String(bytes));
   }

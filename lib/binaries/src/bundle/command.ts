@@ -64,8 +64,8 @@ export async function bundleCommand(root: string): Promise<CommandBundle> {
     footer: { js: '})' },
     conditions: ['@radondb/source'],
     plugins: [keepUrls, ...(root.includes('/node_modules/') ? [WORKSPACES] : [])],
-    // Only `up` loads box.ts.
-    external: ['./box.ts', ...Object.keys(dependencies).filter((it) => !BUNDLED.includes(it))],
+    // Only `up` loads runtime.ts.
+    external: ['./runtime.ts', ...Object.keys(dependencies).filter((it) => !BUNDLED.includes(it))],
     // As in bundleProgram.
     ignoreAnnotations: true,
     minifyWhitespace: true,

@@ -8,9 +8,9 @@ import type { Backoff } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { ApiError, isForbidden, isGone, WatchSilentError } from '../client/api-error.ts';
 import { type Clock, sleep, systemClock } from '../clock.ts';
-import type { Gate } from '../semaphore.ts';
 import { type KubeObject, keyOf, type Resource } from '../kube-object.ts';
 import type { KubeReader, Selection, Source, Store, StoreEvent } from '../ports.ts';
+import type { Semaphore } from '../semaphore.ts';
 import { type Entry, type IndexFunctions, ObjectStore } from './object-store.ts';
 import { type Keeping, keep } from './packed-entry.ts';
 import { NEW_COURSE, nextStep, type Round, type RoundEnd } from './watch-course.ts';
@@ -54,7 +54,7 @@ export interface ReflectorOptions<T> {
   readonly keeping?: Keeping;
   readonly indexes?: IndexFunctions<T>;
   /** Limits concurrent lists, to bound memory use. Default: no limit. */
-  readonly listGate?: Gate;
+  readonly listSemaphore?: Semaphore;
   readonly logger: Logger;
   readonly observer?: ReflectorObserver;
   readonly times?: ReflectorTimes;
@@ -196,9 +196,9 @@ export class Reflector<T> implements Source<T> {
   }
 
   async #listInTurn(signal: AbortSignal): Promise<void> {
-    const { listGate } = this.#options;
-    if (listGate === undefined) return await this.#list(signal);
-    await listGate.pass(() => this.#list(signal), signal);
+    const { listSemaphore } = this.#options;
+    if (listSemaphore === undefined) return await this.#list(signal);
+    await listSemaphore.run(() => this.#list(signal), signal);
   }
 
   /**

@@ -12,7 +12,7 @@ import {
   displayName,
   type Expression,
   isDropped,
-  MOST_PROBED_ROWS,
+  MAX_PROBED_ROWS,
   type Probe,
   readComputingMode,
   settingsOf,
@@ -116,8 +116,7 @@ async function rowFault(
   try {
     while (all.length > 0 && !scan.isExhausted) {
       if (performance.now() > deadlineMs) return unchecked;
-      const { condition = 'FALSE' } =
-        (await scan.next(source, RANGE_BYTES, MOST_PROBED_ROWS)) ?? {};
+      const { condition = 'FALSE' } = (await scan.next(source, RANGE_BYTES, MAX_PROBED_ROWS)) ?? {};
       const fault = await rangeFault(source, { table, condition, mode });
       if (fault !== null) return fault;
     }

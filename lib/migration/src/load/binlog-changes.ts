@@ -15,7 +15,7 @@ import {
 import { displayName, rangeKey } from '@radondb/mysql/rows';
 import { type Named, quoteName } from '@radondb/mysql/sql';
 import { type Cascade, cascadesOf } from './cascades.ts';
-import { MOST_CONDITION_BYTES } from './checkpoints.ts';
+import { MAX_CONDITION_BYTES } from './checkpoints.ts';
 import { keyValue } from './key-values.ts';
 import { tablesChangedBy } from './logged-statement.ts';
 import type { SourceTable } from './source-schema.ts';
@@ -174,7 +174,7 @@ function keysOf(table: SourceTable, rows: readonly ChangedRow[]): string[] | nul
       return value && `${quoteName(column.name)}=${value}`;
     });
     const condition = parts.includes(null) ? '' : parts.join(' AND ');
-    return condition !== '' && Buffer.byteLength(condition) <= MOST_CONDITION_BYTES
+    return condition !== '' && Buffer.byteLength(condition) <= MAX_CONDITION_BYTES
       ? condition
       : null;
   };

@@ -8,7 +8,7 @@ import { textLiteral } from '@radondb/mysql/sql';
 const CHECKPOINTS = 'radondb.copy_checkpoints';
 const CONDITIONS = 'radondb.copy_conditions';
 /** InnoDB's limit for a key is 3,072 bytes. */
-export const MOST_CONDITION_BYTES = 3_000;
+export const MAX_CONDITION_BYTES = 3_000;
 /** For the caller, when it has recorded that the copy is complete. */
 export const DROP_CHECKPOINTS = `DROP TABLE IF EXISTS ${CHECKPOINTS}, ${CONDITIONS}`;
 
@@ -53,7 +53,7 @@ export class Checkpoints {
       'CREATE DATABASE IF NOT EXISTS radondb',
       `CREATE TABLE IF NOT EXISTS ${CHECKPOINTS} (name VARBINARY(1024) PRIMARY KEY, state LONGBLOB)`,
       `DROP TABLE IF EXISTS ${CONDITIONS}`,
-      `CREATE TABLE ${CONDITIONS} (list INT, text VARBINARY(${MOST_CONDITION_BYTES}), PRIMARY KEY (list, text)) ROW_FORMAT = DYNAMIC`,
+      `CREATE TABLE ${CONDITIONS} (list INT, text VARBINARY(${MAX_CONDITION_BYTES}), PRIMARY KEY (list, text)) ROW_FORMAT = DYNAMIC`,
     ])
       await this.#target.run(statement);
     const tables = new Map<string, Checkpoint>();

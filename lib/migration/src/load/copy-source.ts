@@ -13,7 +13,7 @@ import { RowCopy } from './copy-rows.ts';
 import { assertNoTransactions, createPrograms, openLoader } from './target.ts';
 
 /** A source that invalidates every snapshot must not be kept busy without a pause. */
-const MOST_PASSES = 5;
+const MAX_PASSES = 5;
 
 export interface CopyOptions extends PassOptions {
   /** Each has a session on both servers. Default: 4. */
@@ -69,7 +69,7 @@ async function copy(logins: Logins, options: CopyOptions): Promise<CopyResult> {
   const sessions = { login: logins.source, control, target, threads, rows };
   let pass = await copyPass(sessions, options);
   for (let passes = 1; pass.obstacles.length > 0; passes += 1) {
-    if (passes === MOST_PASSES)
+    if (passes === MAX_PASSES)
       throw new CopyError(
         'SOURCE_CHANGED',
         `The source has invalidated ${passes} snapshots in a row: ${nameList(pass.obstacles)}. Prevent that until the copy has finished.`,

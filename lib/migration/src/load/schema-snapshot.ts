@@ -14,7 +14,7 @@ import {
 import { type WasReplaced, watchTableIds } from './table-ids.ts';
 
 /** Each attempt may lock the source's tables. */
-const MOST_ATTEMPTS = 5;
+const MAX_ATTEMPTS = 5;
 
 type Sessions = Pick<SnapshotRequest, 'login' | 'control' | 'readers'>;
 type Report = (schema: SourceSchema, waitingFor?: string) => void;
@@ -27,13 +27,13 @@ interface SnapshotOptions {
 
 /** @throws CopyError */
 export async function takeSnapshot(sessions: Sessions, options: SnapshotOptions, report: Report) {
-  for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt += 1) {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const snapshot = await trySnapshot(sessions, options, report).catch(nullIfDropped);
     if (snapshot !== null) return snapshot;
   }
   throw new CopyError(
     'SOURCE_CHANGED',
-    `Cannot take a snapshot of the source: its definitions have changed during each of ${MOST_ATTEMPTS} attempts. Pause its DDL.`,
+    `Cannot take a snapshot of the source: its definitions have changed during each of ${MAX_ATTEMPTS} attempts. Pause its DDL.`,
   );
 }
 

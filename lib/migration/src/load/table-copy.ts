@@ -14,7 +14,7 @@ import {
   ALL_COPIED,
   type Checkpoint,
   type Checkpoints,
-  MOST_CONDITION_BYTES,
+  MAX_CONDITION_BYTES,
   NOTHING_COPIED,
 } from './checkpoints.ts';
 import { hintFor, isZoned } from './computing.ts';
@@ -24,7 +24,7 @@ import type { SourceTable } from './source-schema.ts';
 
 /** The statistics may understate the size of a row, so the first range only measures it. */
 const FIRST_RANGE_ROWS = 16;
-const MOST_KEYS = 200;
+const MAX_KEYS = 200;
 const CHECKPOINT_MS = 250;
 const CHECK_DEFINITION_MS = 10_000;
 /** An unknown database, column, table or index, and a table that was rebuilt after the snapshot. */
@@ -128,7 +128,7 @@ export class TableCopy {
       return async (thread) => {
         if (this.#checkpoint.rest === NOTHING_COPIED) return false;
         const fitting = Math.ceil(this.#pass.rows.rangeBytes / Math.max(1, this.#rowBytes));
-        const count = isDoubted ? 1 : Math.min(MOST_KEYS, fitting);
+        const count = isDoubted ? 1 : Math.min(MAX_KEYS, fitting);
         const conditions = await onTarget(this.plan.table, () => next(count));
         if (conditions.length === 0) return false;
         await action(thread, `(${conditions.join(' OR ')}) AND NOT (${rest})`);
@@ -194,7 +194,7 @@ export class TableCopy {
       await rows.pace(Number(onSource?.[0]) * this.#rowBytes);
       if (String(copied) === String(onSource)) return true;
       differing += Number(copied[0]);
-      const isTooLong = Buffer.byteLength(range.condition) > MOST_CONDITION_BYTES;
+      const isTooLong = Buffer.byteLength(range.condition) > MAX_CONDITION_BYTES;
       if (isTooLong || 2 * differing >= this.rows) isHopeless = true;
       else
         await onTarget(table, () => checkpoints.addConditions([[lists.ranges, range.condition]]));

@@ -20,7 +20,7 @@ import { keepDefiners } from './definers.ts';
 import { desiredAccounts, inServersCase } from './desired.ts';
 import {
   AccountsTimeoutError,
-  isPassing,
+  isTransient,
   NobodyAcknowledgesError,
   NotPrimaryError,
   READ_ONLY,
@@ -307,6 +307,6 @@ function translateError(error: unknown, signal: AbortSignal): unknown {
   if (!(error instanceof Error) || !('code' in error)) return error;
   const errno = 'errno' in error && typeof error.errno === 'number' ? error.errno : null;
   if (errno === READ_ONLY) return new NotPrimaryError(null);
-  const isTimeout = error.code === 'MYSQL_UNREACHABLE' || (errno !== null && isPassing(errno));
+  const isTimeout = error.code === 'MYSQL_UNREACHABLE' || (errno !== null && isTransient(errno));
   return isTimeout ? new AccountsTimeoutError({ cause: error }) : error;
 }

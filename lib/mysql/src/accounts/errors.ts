@@ -50,6 +50,6 @@ export const READ_ONLY = 1290;
 const TRANSIENT_ERRORS = [1205, 1213, 1317, 3024];
 
 /** Whether a MySQL error is caused by the server's current state, so that a retry may succeed. */
-export function isPassing(errno: number): boolean {
+export function isTransient(errno: number): boolean {
   return errno === READ_ONLY || TRANSIENT_ERRORS.includes(errno);
 }

@@ -3,7 +3,7 @@
 import type { AccountProblem, AccountsRequest } from '@radondb/api';
 import { MysqlStatementError, quote } from '../client/index.ts';
 import { scopeOf } from './desired-grants.ts';
-import { isPassing, NobodyAcknowledgesError } from './errors.ts';
+import { isTransient, NobodyAcknowledgesError } from './errors.ts';
 import { scopeKey } from './grant-set.ts';
 import type { WriteSession } from './observe.ts';
 import { renderStatement } from './render.ts';
@@ -91,7 +91,7 @@ export class StatementRun {
   #recordFailure(statement: Statement, error: unknown): void {
     if (!(error instanceof Error) || !('errno' in error) || typeof error.errno !== 'number')
       throw error;
-    if (isPassing(error.errno)) throw error;
+    if (isTransient(error.errno)) throw error;
     const isGrant = statement.do === 'grant' || statement.do === 'revoke';
     const isWaiting = isGrant && MISSING_OBJECT_ERRORS.includes(error.errno);
     if (!isWaiting) this.#stopped.add(subjectOf(statement));

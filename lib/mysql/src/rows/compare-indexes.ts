@@ -8,7 +8,7 @@ import { countMisses, countSurplus, type Probe } from './index-probe.ts';
 import type { ServerPair, Side } from './server-pair.ts';
 
 /** The entries of an index are counted by one statement, which must stay short. */
-const MOST_COUNTED_ROWS = 500_000;
+const MAX_COUNTED_ROWS = 500_000;
 export const QUERY_TIMEOUT = 3024;
 const SETTINGS = `SELECT CONCAT_WS(' ', @@GLOBAL.time_zone, @@GLOBAL.lc_time_names, @@GLOBAL.default_week_format,
   @@GLOBAL.div_precision_increment, @@GLOBAL.block_encryption_mode)`;
@@ -35,7 +35,7 @@ export async function compareIndex(
     const schema = side === 'source' ? table.schema : targetSchema(table.schema, options.schemas);
     const probe = { table: { ...table, schema }, condition, mode: options.mode };
     const misses = hasRows ? await countMisses(pair[side], probe, index) : 0;
-    const isCounted = isLast && table.rows <= MOST_COUNTED_ROWS;
+    const isCounted = isLast && table.rows <= MAX_COUNTED_ROWS;
     return misses === 0 && isCounted ? await countSurplus(pair[side], probe.table, index) : misses;
   };
   const inTime = (side: Side): Promise<number | null> =>

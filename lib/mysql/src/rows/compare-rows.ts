@@ -6,7 +6,7 @@ import type { Table } from './catalog.ts';
 import { compareIndex, type IndexOptions, QUERY_TIMEOUT } from './compare-indexes.ts';
 import { isDropped } from './definitions.ts';
 import type { ComputedIndex } from './expressions.ts';
-import { MOST_PROBED_ROWS, readComputedIndexes } from './index-probe.ts';
+import { MAX_PROBED_ROWS, readComputedIndexes } from './index-probe.ts';
 import { type HashOptions, RowHash } from './row-hash.ts';
 import type { ServerPair, Side } from './server-pair.ts';
 import { ROUNDS_FOR_ROWS, settle } from './settle.ts';
@@ -33,7 +33,7 @@ export function rowComparer(pair: ServerPair, options: RowOptions): Visitor {
       const indexes = await pair.retrying(() => readComputedIndexes(pair.source, table));
       open = { scan, indexes: new Set(indexes) };
     }
-    const maxRows = open.indexes.size > 0 ? MOST_PROBED_ROWS : undefined;
+    const maxRows = open.indexes.size > 0 ? MAX_PROBED_ROWS : undefined;
     const next = () => scan.next(pair.source, options.rangeBytes ?? RANGE_BYTES, maxRows);
     const range = await pair.retrying(() => pair.timed(next));
     if (range === null) return;

@@ -20,7 +20,7 @@ const CLIENT_COLLATIONS = `utf8mb4_general_ci utf8mb4_unicode_ci utf8mb4_unicode
   utf8mb4_0900_ai_ci utf8_general_ci utf8_unicode_ci latin1_swedish_ci`.split(/\s+/);
 
 /** A lookup costs many times as much as reading a row, so its ranges are shorter. */
-export const MOST_PROBED_ROWS = 2_000;
+export const MAX_PROBED_ROWS = 2_000;
 
 export interface Probe {
   /** With the name that it has on this server. */

@@ -7,7 +7,7 @@ import { FULL_PACKET } from './flags.ts';
 /** Enough for the types of 65,535 parameters. The rest of a longer packet is passed on unread. */
 export const HEAD_BYTES = 256 * 1024;
 const HEADER_BYTES = 4;
-const MOST_CHUNKS = 256;
+const MAX_CHUNKS = 256;
 const NOTHING = Buffer.alloc(0);
 
 export class ClientQueue {
@@ -25,7 +25,7 @@ export class ClientQueue {
 
   push(chunk: Buffer): void {
     this.size += chunk.length;
-    if (this.#chunks.push(chunk) > MOST_CHUNKS) this.#peek(this.size);
+    if (this.#chunks.push(chunk) > MAX_CHUNKS) this.#peek(this.size);
   }
 
   /** The next packet with its header, or its first HEAD_BYTES. Null until these have arrived. */

@@ -44,8 +44,8 @@ export class DataRefusedError extends CommandError {
 }
 
 /** The local runtime rejected a request, failed or timed out. */
-export class BoxFailedError extends CommandError {
-  override readonly name = 'BoxFailedError';
+export class RuntimeFailedError extends CommandError {
+  override readonly name = 'RuntimeFailedError';
   readonly code = 'failed';
 }
 

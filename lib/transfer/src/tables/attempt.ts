@@ -17,7 +17,7 @@ import type { Turn } from './turn.ts';
 import type { Wanted } from './wanted.ts';
 
 const LOOK_MS = 500;
-const MOST_COPIES = 5;
+const MAX_COPIES = 5;
 /** After a longer interruption, the user no longer expects the tables to be replaced. */
 export const CONTINUE_WITHIN_MS = 3_600_000;
 /** After a day, saved definitions may be older than what the user has created since. */
@@ -196,8 +196,8 @@ export class Attempt {
     this.progress = () => `Connecting to ${request.scratch.name}`;
     await using from = await ports.route(request.scratch.name);
     const [scratch, live] = [await this.#open(from, wanted), await this.#open(this.#route)];
-    if (this.#state.copies >= MOST_COPIES)
-      throw new NotDoneError(`The copy has been interrupted ${MOST_COPIES} times`);
+    if (this.#state.copies >= MAX_COPIES)
+      throw new NotDoneError(`The copy has been interrupted ${MAX_COPIES} times`);
     await this.#save([], { copies: this.#state.copies + 1 });
     this.#shared.onHealthy();
     await this.#confirm(await describeReplacements(scratch, live, wanted, dropsReplaced));

@@ -2,7 +2,7 @@
 import type { ByteConnection } from '@radondb/mysql/client';
 import {
   countMisses,
-  MOST_PROBED_ROWS,
+  MAX_PROBED_ROWS,
   readComputedIndexes,
   readComputingMode,
   type Table,
@@ -31,7 +31,7 @@ export async function describeMisses(
   const misses = new Map<string, number>();
   const unchecked = new Map<string, string>();
   const scan = new TableScan(table);
-  const next = () => scan.next(live, RANGE_BYTES, MOST_PROBED_ROWS);
+  const next = () => scan.next(live, RANGE_BYTES, MAX_PROBED_ROWS);
   for (let range = await next(); range !== null; range = await next())
     for (const index of indexes) {
       const more = await countMisses(

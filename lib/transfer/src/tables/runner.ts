@@ -14,7 +14,7 @@ import { Turn } from './turn.ts';
 const AGAIN_MS = 250;
 /** For a cleanup that MySQL refuses. */
 const REFUSED_MS = 2_000;
-const MOST_REFUSALS = 3;
+const MAX_REFUSALS = 3;
 
 /** The process gives up, and could not record that. The lines say what state the tables are in. */
 export class AbandonedError extends NotDoneError {
@@ -147,16 +147,16 @@ class Runner implements Shared {
     if ([stop.signal, ports.signal].some((it) => it.aborted && it.reason === error)) return 0;
     const isEnding = this.failure !== undefined || stop.signal.aborted;
     const isSwapping = this.staged?.swap !== undefined;
-    const isPassing =
+    const isTransient =
       isInterruption(error) ||
       error instanceof UnreachableError ||
       (error instanceof BusyError && (isEnding || isSwapping));
     const failure = { code: codeOf(error), message: messageOf(error) };
-    if (!isPassing) {
+    if (!isTransient) {
       this.failure ??= failure;
       this.#refusals += 1;
       if (this.refusal !== undefined) throw this.#abandoned(failure.message);
-      if (this.#refusals > MOST_REFUSALS) this.refusal = failure.message;
+      if (this.#refusals > MAX_REFUSALS) this.refusal = failure.message;
       return isEnding ? REFUSED_MS : 0;
     }
     ports.log?.(`Trying again after an interruption: ${failure.message}`);

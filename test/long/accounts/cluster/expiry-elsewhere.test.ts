@@ -20,7 +20,7 @@ describe('an expired account', { skip: 'reason' in found ? found.reason : false 
     const sites = new TwoSites(false);
     t.after(() => sites.close());
     await sites.start({ east: 1, west: 1 });
-    const { box } = sites.active;
+    const { runtime } = sites.active;
     const [host, port] = (await firstMember(sites.standby)).mysqlAddress.split(':');
     const connect = async () => {
       const ssl = { rejectUnauthorized: false };
@@ -36,10 +36,10 @@ describe('an expired account', { skip: 'reason' in found ? found.reason : false 
       return session;
     };
     const expiresAt = inSeconds(40);
-    const objects = declaredObjects(box, { cluster: 'east' });
+    const objects = declaredObjects(runtime, { cluster: 'east' });
     const ready = await objects.user('temp', PASSWORD, { expiresAt, audit: 'WithoutValues' });
     assert.equal(ready.reason, 'InForce');
-    const session = await box.eventually('the account at the standby', () =>
+    const session = await runtime.eventually('the account at the standby', () =>
       connect().catch(() => null),
     );
     sites.cutLink();
@@ -47,11 +47,11 @@ describe('an expired account', { skip: 'reason' in found ? found.reason : false 
     assert.ok(Date.now() >= Date.parse(expiresAt));
     await assert.rejects(connect(), { errno: INIT_CONNECT });
     sites.mendLink();
-    await box.eventually('the lock', () =>
+    await runtime.eventually('the lock', () =>
       connect().then(assert.fail, ({ errno }) => errno === LOCKED),
     );
     await sites.converged();
-    await box.eventually('init_connect to be empty', async () => {
+    await runtime.eventually('init_connect to be empty', async () => {
       const [{ text }] = await query(sites.standby, 'SELECT @@init_connect AS text');
       return text === '';
     });

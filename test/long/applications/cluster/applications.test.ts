@@ -116,8 +116,8 @@ describe('the applications of the guide', { skip }, () => {
   const startMigrations = (step: string) =>
     Promise.all(
       Object.entries(tools).map(async ([name, tool]) => {
-        const gate = await connectAs(name);
-        await gate.query(`DO GET_LOCK('${name}', 0)`);
+        const latch = await connectAs(name);
+        await latch.query(`DO GET_LOCK('${name}', 0)`);
         await tool.add(`DO GET_LOCK('${name}', 200);\n${insert(step)}`);
         const ended = tool.migrate();
         const states = () => sqlAs(name, 'SELECT state FROM information_schema.processlist');
@@ -128,7 +128,7 @@ describe('the applications of the guide', { skip }, () => {
         );
         return {
           resume() {
-            gate.destroy();
+            latch.destroy();
             return ended;
           },
         };

@@ -81,13 +81,13 @@ test('a standby has it, also one that declined it and was active', { skip }, asy
   await sites.converged();
   // East has not restarted, and gets this view from the archive.
   sites.cutLink();
-  await east.box.eventually('nothing is received', async () => {
+  await east.runtime.eventually('nothing is received', async () => {
     return (await siteQuery(east, 'SHOW REPLICA STATUS', 'agent'))[0].Replica_IO_Running !== 'Yes';
   });
   await assert.rejects(siteQuery(east, "DO MD5('a')", 'agent'), /does not exist|No database/);
   await siteQuery(west, view('app.v'));
   const read = async () => OF_A.test((await siteQuery(east, 'TABLE app.v', 'agent'))[0].h);
-  await east.box.eventually('east has the view', read, { retry: true, withinMs: 150_000 });
+  await east.runtime.eventually('east has the view', read, { retry: true, withinMs: 150_000 });
   sites.mendLink();
   await sites.converged();
 });

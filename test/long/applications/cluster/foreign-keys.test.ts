@@ -25,13 +25,13 @@ const native = (value: boolean | null) => ({
   mysql: { config: { innodb_native_foreign_keys: value } },
 });
 
-async function write({ box, clusterName }: Site, ...statements: string[]): Promise<void> {
-  await query(await box.login(clusterName), statements.join(';'));
+async function write({ runtime, clusterName }: Site, ...statements: string[]): Promise<void> {
+  await query(await runtime.login(clusterName), statements.join(';'));
 }
 
 /** The first value of the result, from each member. */
 async function answers(site: Site, sql: string, database = 'app'): Promise<unknown[]> {
-  const login = { ...(await site.box.login(site.clusterName)), database, rowsAsArray: true };
+  const login = { ...(await site.runtime.login(site.clusterName)), database, rowsAsArray: true };
   const ask = async ({ local }) =>
     (await query({ ...login, ...addressOf(local.mysqlAddress) }, sql))[0][0];
   return await Promise.all((await site.status()).members.map(ask));
@@ -45,34 +45,34 @@ async function reaches(site: Site, sql: string, expected: unknown[], database?: 
 }
 
 test('a cluster of an earlier release', { skip }, async (t) => {
-  const box = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' }, DEFAULTS);
-  t.after(() => box.close());
+  const runtime = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' }, DEFAULTS);
+  t.after(() => runtime.close());
   // That release stores `durability: standard` in a spec that has `ha`.
-  const demo = new Site('demo', { box, spec: { ha: { maxLag: '30s' } } });
-  const current = box.main;
-  box.main = join(await releasedRoot(THIRD_RELEASE), 'cli/src/main.ts');
+  const demo = new Site('demo', { runtime, spec: { ha: { maxLag: '30s' } } });
+  const current = runtime.main;
+  runtime.main = join(await releasedRoot(THIRD_RELEASE), 'cli/src/main.ts');
   await demo.up();
   await write(demo, ...CASCADE_TABLES);
-  await box.ok('backup', 'create', 'demo', '--no-verify');
+  await runtime.ok('backup', 'create', 'demo', '--no-verify');
   await write(demo, ...cascades(1));
-  await box.ok('down');
-  box.main = current;
+  await runtime.ok('down');
+  runtime.main = current;
   await demo.up();
 
   async function checkRestore(name: string): Promise<void> {
     await write(demo, `CREATE TABLE ${name} (id INT PRIMARY KEY)`);
-    await findArchived(box, name);
-    await box.ok('restore', 'demo', '--into', name, '--replicas', '1', '--no-backup');
-    const copy = new Site(name, { box });
+    await findArchived(runtime, name);
+    await runtime.ok('restore', 'demo', '--into', name, '--replicas', '1', '--no-backup');
+    const copy = new Site(name, { runtime });
     await reaches(copy, MODE, [1]);
-    assert.deepEqual(await answers(copy, CASCADE_ROWS), [await box.sql(CASCADE_ROWS)]);
+    assert.deepEqual(await answers(copy, CASCADE_ROWS), [await runtime.sql(CASCADE_ROWS)]);
     await demo.delete(`mysqlclusters/${name}`);
   }
 
   await t.test('keeps its mode, and is warned', async () => {
     assert.deepEqual(await answers(demo, MODE), [0, 0, 0]);
     await until('the warning', async () =>
-      (await box.read('status', 'demo')).includes('innodb_native_foreign_keys'),
+      (await runtime.read('status', 'demo')).includes('innodb_native_foreign_keys'),
     );
   });
 
@@ -99,8 +99,8 @@ test('a cluster of an earlier release', { skip }, async (t) => {
     t.diagnostic(`${acknowledged.length} rounds, ${whileMixed} with members in both modes`);
     assert.ok(whileMixed > 0);
     await write(demo, replaceParent(1));
-    await box.whole();
-    const rows = await box.sql(CASCADE_ROWS);
+    await runtime.whole();
+    const rows = await runtime.sql(CASCADE_ROWS);
     await reaches(demo, CASCADE_ROWS, [rows, rows, rows]);
     assert.doesNotMatch(rows, /\b13:13\b/);
     for (const n of acknowledged) assert.ok(rows.includes(`,${n}2:${n}9,`), `round ${n} is lost`);
@@ -132,20 +132,20 @@ test('a standby site applies the cascades of the other mode, in both directions'
 });
 
 test('clusters of both modes migrate from a source in either mode', { skip }, async (t) => {
-  const box = new MigrationDemo({}, DEFAULTS);
-  const source = new SourceServer(installation, box.folder);
+  const runtime = new MigrationDemo({}, DEFAULTS);
+  const source = new SourceServer(installation, runtime.folder);
   t.after(async () => {
     await source.kill();
-    await box.close();
+    await runtime.close();
   });
   const onSource = (...statements: string[]) => source.sql(['USE shop', ...statements].join(';'));
   await source.create();
   await onSource(...CASCADE_TABLES, ...cascades(1));
   const migrate = { host: source.host, port: source.port, credentialsSecret: 'source' };
   const spec = { replicas: 1, bootstrap: { migrate } };
-  await box.begin(clusterOf('demo', spec), clusterOf('other', { ...spec, ...native(false) }));
-  await box.sourceSecret(source.caFile);
-  const targets = ['other', 'demo'].map((name) => new Site(name, { box }));
+  await runtime.begin(clusterOf('demo', spec), clusterOf('other', { ...spec, ...native(false) }));
+  await runtime.sourceSecret(source.caFile);
+  const targets = ['other', 'demo'].map((name) => new Site(name, { runtime }));
   const replicate = async (...statements: string[]) => {
     const [{ text }] = (await onSource(...statements, CASCADE_ROWS)).at(-1);
     for (const target of targets) await reaches(target, CASCADE_ROWS, [text], 'shop');

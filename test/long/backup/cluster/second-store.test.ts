@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { LOCAL_STORE } from '@radondb/api';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
+import { dataFolderLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
 import { withApi } from '../../../support/backup/restore-demo.ts';
 import { BULK, copyUpTo } from '../../../support/backup/second-store.ts';
@@ -82,7 +82,7 @@ test('a cluster comes back from its second store, and never starts empty', { ski
 
   await demo.ok('down');
   for (const path of (await readdir(demo.data)).map((name) => join(demo.data, name)))
-    if (path !== boxLayout(demo.data).boxFile) await rm(path, { recursive: true });
+    if (path !== dataFolderLayout(demo.data).formatFile) await rm(path, { recursive: true });
   const { started } = await up();
   await until('the refusal', ({ restore }) => restore?.reason === 'SecondStoreNotEmpty');
   const from = { cluster: { name: 'demo' }, store };

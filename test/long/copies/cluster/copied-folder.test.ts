@@ -35,7 +35,8 @@ async function singleMember(t, env = {}) {
 }
 
 const copy = (from, to) => execFileSync('cp', ['-a', '--sparse=always', from.data, to.data]);
-const stored = async (box, name = 'demo') => (await new Site(name, { box }).cluster()).status;
+const stored = async (runtime, name = 'demo') =>
+  (await new Site(name, { runtime }).cluster()).status;
 
 /** The arguments of the command that the status prints. */
 async function advice(demo, name = 'demo') {
@@ -97,7 +98,7 @@ test('the printed command opens a volume without any of its objects', options, a
   const volume = ({ data }) => ({ data: join(data, 'clusters/demo/members/demo-0') });
   rmSync(volume(other).data, { recursive: true });
   copy(volume(demo), volume(other));
-  await new Site('demo', { box: other }).patch('mysqlclusters/demo', { spec: { replicas: 1 } });
+  await new Site('demo', { runtime: other }).patch('mysqlclusters/demo', { spec: { replicas: 1 } });
   const command = await advice(other);
   await other.ok(...command);
   await other.whole();

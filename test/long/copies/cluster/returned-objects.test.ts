@@ -12,13 +12,13 @@ const ORIGIN = 'radondb.com/origin';
 const clusterRef = { name: 'demo' };
 
 describe('objects that return without their status', () => {
-  const box = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
+  const runtime = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   const sql = "CREATE TABLE t (id SERIAL, v TEXT); INSERT INTO t (v) VALUES ('init');";
   const spec = { replicas: 1, backup: { automatic: false }, initSql: { sql } };
-  const site = new Site('demo', { box, spec });
-  const insert = (value) => box.sql(`INSERT INTO t (v) VALUES ('${value}')`);
-  const rows = () => box.sql('SELECT GROUP_CONCAT(v ORDER BY id) FROM t');
-  const stored = () => globSync(join(box.data, 'backups/**/manifest.json'));
+  const site = new Site('demo', { runtime, spec });
+  const insert = (value) => runtime.sql(`INSERT INTO t (v) VALUES ('${value}')`);
+  const rows = () => runtime.sql('SELECT GROUP_CONCAT(v ORDER BY id) FROM t');
+  const stored = () => globSync(join(runtime.data, 'backups/**/manifest.json'));
   const ready = () => site.waitFor('the cluster is Ready', (it) => holds(it, 'Ready'));
   const reaches = (path, reason) =>
     until(`${path} is ${reason}`, async () => {
@@ -46,7 +46,7 @@ describe('objects that return without their status', () => {
     await insert('later');
     backup = await site.get('backups/one');
   });
-  after(() => box.close());
+  after(() => runtime.close());
 
   it("a copied Backup leaves the original's data alone", async () => {
     const copy = structuredClone(backup);

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, renameSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
+import { dataFolderLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { bootId } from '../../../../local-runtime/src/processes/proc.ts';
 import { connectMysql } from '../../../support/cluster/profile.ts';
 import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
@@ -60,7 +60,7 @@ test('a member returns from a power loss without a clone', { skip }, async (t) =
     await Promise.all(writers.slice(-8).map((it) => it.writes(100)));
 
     // The runtime must not restart the member before its disk is back.
-    const { lockFile } = boxLayout(demo.data);
+    const { lockFile } = dataFolderLayout(demo.data);
     const runtime = JSON.parse(readFileSync(lockFile, 'utf8'));
     process.kill(runtime.pid, 'SIGSTOP');
     try {

@@ -14,7 +14,7 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOCAL_STORE } from '@radondb/api';
 import { findKubeParts } from '@radondb/binaries';
-import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
+import { dataFolderLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { LAST_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
 import { Installation, ROOT } from '../../../support/install/installed-package.ts';
 
@@ -121,7 +121,7 @@ describe('a release', () => {
     };
     const up = ['up', '--detach', '--timeout', '220s'];
     const data = join(user.folder, 'home/.local/share/radondb-mysql');
-    const { backups, boxFile } = boxLayout(data);
+    const { backups, formatFile } = dataFolderLayout(data);
 
     await earlier(...up);
     await sql(
@@ -150,7 +150,7 @@ describe('a release', () => {
 
     // Only the store survives, exactly as the last release left it.
     for (const path of readdirSync(data).map((name) => join(data, name)))
-      if (path !== boxFile) rmSync(path, { recursive: true });
+      if (path !== formatFile) rmSync(path, { recursive: true });
     cpSync(store, backups, { recursive: true });
     const file = join(user.folder, 'cluster.yaml');
     const bootstrap = { restore: { optional: true } };

@@ -4,7 +4,7 @@ import type { ConformanceCase, Step } from './case.ts';
 import { normalise, sortedJson } from './normalise.ts';
 import type { TestWebhook } from './webhook.ts';
 
-/** An API server under comparison: the box's, or a real one. */
+/** An API server under comparison: the local runtime's, or a real one. */
 export interface Target extends KubectlTarget {
   readonly webhook: TestWebhook;
   readonly url: string;

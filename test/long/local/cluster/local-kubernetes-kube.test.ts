@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { boxLayout, findHolder, findOrphans } from '@radondb/local-runtime';
+import { dataFolderLayout, findHolder, findOrphans } from '@radondb/local-runtime';
 import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { whyNoControlPlane, whyNoLocalControlPlane } from '../../../support/kube/find.ts';
 import { describeLocalKubernetes } from './local-kubernetes/suite.ts';
@@ -40,7 +40,7 @@ describeLocalKubernetes({
     it('leaves nothing that nobody owns when everything is killed, and goes on with its data', async () => {
       await demo().sql('create table app.kept (i int primary key)');
       await demo().sql('insert into app.kept values (7)');
-      const holder = await findHolder(boxLayout(demo().data));
+      const holder = await findHolder(dataFolderLayout(demo().data));
       assert.ok(holder !== null);
       process.kill(holder.pid, 'SIGKILL');
       await demo().eventually('no process is left', async () => {

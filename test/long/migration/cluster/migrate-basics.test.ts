@@ -108,7 +108,7 @@ it('migrates a running server and loses no write', { skip }, async (t) => {
   );
 
   // Without its status, the cluster still knows that the migration is over.
-  const site = new Site('demo', { box: demo });
+  const site = new Site('demo', { runtime: demo });
   const saved = await site.cluster();
   await lose(site, saved);
   await demo.eventually('the pods are gone', async () => (await site.list('pods')).length === 0);

@@ -21,20 +21,24 @@ async function query(address: string, login: object, sql: string) {
 
 /** Tries to log in all the time, to run a statement at the first possible moment. */
 async function firstStatement(
-  box: DemoCluster,
+  runtime: DemoCluster,
   cluster: string,
   member,
   marker: string,
   user = 'eager',
 ) {
   const run = () => query(member.local.mysqlAddress, { user, password }, `DO '${marker}'`);
-  await box.eventually(`a login on ${member.name}`, run, { retry: true, everyMs: 20 });
-  await recorded(box, cluster, (it) => it.member === member.name && it.statement?.includes(marker));
+  await runtime.eventually(`a login on ${member.name}`, run, { retry: true, everyMs: 20 });
+  await recorded(
+    runtime,
+    cluster,
+    (it) => it.member === member.name && it.statement?.includes(marker),
+  );
 }
 
-const recorded = (box: DemoCluster, cluster: string, matches) =>
-  box.eventually('an audit record', async () => {
-    const text = await box.ok('logs', cluster, '--type', 'audit', '-o', 'json', '-n', '9999');
+const recorded = (runtime: DemoCluster, cluster: string, matches) =>
+  runtime.eventually('an audit record', async () => {
+    const text = await runtime.ok('logs', cluster, '--type', 'audit', '-o', 'json', '-n', '9999');
     return text
       .split('\n')
       .filter(Boolean)
@@ -42,12 +46,12 @@ const recorded = (box: DemoCluster, cluster: string, matches) =>
       .find(matches);
   });
 
-async function untilNobodyLogs(box: DemoCluster, cluster: string): Promise<void> {
-  const { user, password: own } = await box.login(cluster);
-  for (const { name, local } of (await box.status(cluster)).members) {
+async function untilNobodyLogs(runtime: DemoCluster, cluster: string): Promise<void> {
+  const { user, password: own } = await runtime.login(cluster);
+  for (const { name, local } of (await runtime.status(cluster)).members) {
     const look = () => query(local.mysqlAddress, { user, password: own }, 'SELECT @@general_log g');
     const isOff = async () => (await look())[0].g === 0;
-    await box.eventually(`${name} to stop logging`, isOff, { retry: true, withinMs: 120_000 });
+    await runtime.eventually(`${name} to stop logging`, isOff, { retry: true, withinMs: 120_000 });
   }
 }
 
@@ -106,21 +110,21 @@ it('a standby records an account from its first statement', { skip }, async (t) 
   const sites = new TwoSites(false);
   t.after(() => sites.close());
   await sites.start({ east: 1, west: 1 });
-  const { box, clusterName } = sites.standby;
-  const own = declaredObjects(sites.active.box, { cluster: sites.active.clusterName });
-  const [member] = (await box.status(clusterName)).members;
+  const { runtime, clusterName } = sites.standby;
+  const own = declaredObjects(sites.active.runtime, { cluster: sites.active.clusterName });
+  const [member] = (await runtime.status(clusterName)).members;
   await Promise.all([
     own.user('eager', password, { audit: 'WithValues' }),
-    firstStatement(box, clusterName, member, 'first'),
+    firstStatement(runtime, clusterName, member, 'first'),
   ]);
   await own.deleteUser('eager');
-  await untilNobodyLogs(box, clusterName);
+  await untilNobodyLogs(runtime, clusterName);
 
   await t.test('also if it was cut off when the account was created', async () => {
     sites.cutLink();
     const ready = await own.user('late', password, { audit: 'WithValues' });
     assert.equal(ready.status, 'True', ready.message);
-    const first = firstStatement(box, clusterName, member, 'second', 'late');
+    const first = firstStatement(runtime, clusterName, member, 'second', 'late');
     sites.mendLink();
     await first;
   });

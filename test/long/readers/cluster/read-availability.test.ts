@@ -27,7 +27,7 @@ const ask = async (client, what) => (await client.query(`SELECT ${what} AS it`))
 const whereIs = async (client) => names.get(await ask(client, '@@server_id'));
 const soon = (what, look) =>
   eventually(what, look, { withinMs: 60_000, everyMs: 250, explain: () => site.status() });
-const lagOf = async (name) => (await site.box.member(name)).lagMs;
+const lagOf = async (name) => (await site.runtime.member(name)).lagMs;
 const write = (sql) => site.session((it) => it.rows(sql));
 
 async function open(endpoint) {
@@ -39,7 +39,7 @@ async function open(endpoint) {
 }
 
 async function admin(name) {
-  const client = await adminOf(site.box, name, addresses.get(name));
+  const client = await adminOf(site.runtime, name, addresses.get(name));
   opened.push(client);
   return client;
 }
@@ -88,16 +88,16 @@ function duringLag() {
   it('a running query finishes on a lagging replica', async () => {
     const [slow, other] = replicas;
     const clients = await sessionsOn(slow);
-    const gate = await admin(slow);
-    await gate.query("DO GET_LOCK('gate', 0)");
+    const latch = await admin(slow);
+    await latch.query("DO GET_LOCK('latch', 0)");
     const queries = Promise.all(
-      clients.map((it) => ask(it, "GET_LOCK('gate', 120) + RELEASE_LOCK('gate')").catch(String)),
+      clients.map((it) => ask(it, "GET_LOCK('latch', 120) + RELEASE_LOCK('latch')").catch(String)),
     );
     await stall(slow);
     await write('INSERT INTO app.t VALUES ()');
     await soon('it lags', async () => (await lagOf(slow)) > MAX_LAG_MS + PROBES_MS);
     await soon('it gets no new clients', async () => (await reached()) === other);
-    gate.destroy();
+    latch.destroy();
     assert.deepEqual(await queries, [2, 2, 2]);
     assert.equal(await whereIs(clients[0]), other);
     await assert.rejects(whereIs(clients[1]), { code: 'ECONNRESET' });
@@ -157,10 +157,10 @@ function duringElections() {
     const sessions = new Map();
     for (const name of replicas) sessions.set(name, await sessionsOn(name));
     const admins = await Promise.all(replicas.map(admin));
-    const lost = await site.box.member(primary);
+    const lost = await site.runtime.member(primary);
     // Like an ALTER, a row lock keeps the appliers busy, but for exactly as long as the test needs.
     await write('INSERT INTO app.t VALUES ()');
-    await site.box.whole();
+    await site.runtime.whole();
     for (const it of admins)
       for (const sql of ['BEGIN', 'SELECT * FROM app.t FOR SHARE']) await it.query(sql);
     await write('DELETE FROM app.t');
@@ -191,20 +191,20 @@ function duringElections() {
 
 describe('reads stay available', { skip }, () => {
   before(async () => {
-    const box = new DemoCluster({}, { settings: 'production' });
-    site = new Site('demo', { box, spec: { ha: { maxLag: `${MAX_LAG_MS}ms` } } });
+    const runtime = new DemoCluster({}, { settings: 'production' });
+    site = new Site('demo', { runtime, spec: { ha: { maxLag: `${MAX_LAG_MS}ms` } } });
     await site.up();
     await write('CREATE DATABASE IF NOT EXISTS app');
     for (const table of ['t', 'u'])
       await write(`CREATE TABLE app.${table} (id SERIAL PRIMARY KEY)`);
-    login = await box.login();
+    login = await runtime.login();
     for (const { name, local } of (await site.whole()).members) {
       addresses.set(name, local.mysqlAddress);
       names.set(await ask(await admin(name), '@@server_id'), name);
     }
   });
   beforeEach(async () => {
-    await site.box.whole();
+    await site.runtime.whole();
     const status = await site.status();
     primary = status.primary;
     replicas = [...addresses.keys()].filter((name) => name !== primary);
@@ -224,7 +224,7 @@ describe('reads stay available', { skip }, () => {
   afterEach(() => {
     for (const client of opened.splice(0)) client.destroy();
   });
-  after(() => site.box.close());
+  after(() => site.runtime.close());
   duringLag();
   duringElections();
 });

@@ -20,7 +20,7 @@ describe('a clone', { skip }, () => {
   before(async () => {
     demo = new DemoCluster({}, { settings: 'production' });
     const spec = { mysql: { config: { clone_max_data_bandwidth: 2 } } };
-    site = new Site('demo', { box: demo, spec });
+    site = new Site('demo', { runtime: demo, spec });
     await site.up();
     await demo.sql('CREATE TABLE app.steady (n INT PRIMARY KEY)');
   });

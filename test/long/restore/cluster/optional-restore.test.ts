@@ -4,7 +4,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
-import { boxLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
+import { dataFolderLayout } from '../../../../local-runtime/src/data-folder/layout.ts';
 import { findArchived } from '../../../support/backup/restore-demo.ts';
 import { declaredObjects } from '../../../support/cluster/declared-objects.ts';
 import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
@@ -30,9 +30,9 @@ describe('an optional restore', { skip: 'reason' in found ? found.reason : false
   /** Only the store survives. */
   async function disaster() {
     await demo.ok('down');
-    const { backups, boxFile } = boxLayout(demo.data);
+    const { backups, formatFile } = dataFolderLayout(demo.data);
     for (const path of (await readdir(demo.data)).map((name) => join(demo.data, name)))
-      if (path !== backups && path !== boxFile) await rm(path, { recursive: true });
+      if (path !== backups && path !== formatFile) await rm(path, { recursive: true });
   }
 
   /** Writes one row before a backup and one that is only in the archive. */

@@ -14,7 +14,7 @@ import {
   SECRETS,
   SERVICES,
 } from '@radondb/kube/resources';
-import { boxLayout, clusterNames } from '@radondb/local-runtime';
+import { clusterNames, dataFolderLayout } from '@radondb/local-runtime';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
 import { readLogin } from '../../../../cli/src/login.ts';
@@ -79,7 +79,7 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     const { data } = await api((client, call) =>
       client.get(SECRETS, { ...metadata, name: `${metadata.name}-mysql` }, call),
     );
-    const login = await readLogin(boxLayout(demo.data), 'demo', 'primary');
+    const login = await readLogin(dataFolderLayout(demo.data), 'demo', 'primary');
     const session = await connectToPrimary({
       ...login,
       user: atob(data.username),
@@ -106,7 +106,7 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     assert.deepEqual(await names(MYSQL_CLUSTERS), ['demo']);
     assert.equal(await sql("SHOW DATABASES LIKE 'radondb-%'"), '');
     await claimsGone('scratch');
-    assert.deepEqual(await clusterNames(boxLayout(demo.data)), ['demo']);
+    assert.deepEqual(await clusterNames(dataFolderLayout(demo.data)), ['demo']);
   };
   /** Sends the signal once the Job exists, and resolves to the exit code. */
   const interrupted = async (signal, meanwhile = async () => {}, what = COPY_OF_LOG) => {
@@ -396,7 +396,7 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
 
   it('names the session of an earlier command that still has the lock', async () => {
     const session = await connectToPrimary(
-      await readLogin(boxLayout(demo.data), 'demo', 'primary'),
+      await readLogin(dataFolderLayout(demo.data), 'demo', 'primary'),
     );
     using _open = { [Symbol.dispose]: () => session.close() };
     await session.value("SELECT GET_LOCK('radondb restore', 0)");

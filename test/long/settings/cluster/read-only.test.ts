@@ -67,8 +67,8 @@ await it('no write follows, through a switchover and a failover', { skip }, asyn
 
   // The process that runs the controller also serves the status and the stable endpoints.
   const { local } = await demo.member(second.primary);
-  const { pid: box } = await findHolder(layoutOf({ env: { RADONDB_DATA: demo.data } }, {}));
-  process.kill(box, 'SIGSTOP');
+  const { pid: runtime } = await findHolder(layoutOf({ env: { RADONDB_DATA: demo.data } }, {}));
+  process.kill(runtime, 'SIGSTOP');
   try {
     process.kill(local.mysqldPid, 'SIGKILL');
     const isPromoted = (member) =>
@@ -82,7 +82,7 @@ await it('no write follows, through a switchover and a failover', { skip }, asyn
       await sleep(200);
     }
   } finally {
-    process.kill(box, 'SIGCONT');
+    process.kill(runtime, 'SIGCONT');
   }
   const third = await isUnchanged('a failover without the controller', second.epoch);
   const since = (status) => conditionOf(status, 'ReadOnly').lastTransitionTime;

@@ -31,7 +31,7 @@ test('a site is lost, its standby is promoted and paired again, and the new site
   t.after(async () => {
     ended.abort();
     await Promise.allSettled([writer.stop(), ...balancers]);
-    await Promise.all([minio.stop(), ...regions.map(({ box }) => box.close())]);
+    await Promise.all([minio.stop(), ...regions.map(({ runtime }) => runtime.close())]);
     await rm(folder, { recursive: true, force: true });
   });
   await Promise.all(regions.map(startRegion));
@@ -48,7 +48,7 @@ test('a site is lost, its standby is promoted and paired again, and the new site
     );
   const takesBackups = async (region, script) => {
     assert.match(await run(script), /Verified/);
-    await region.box.eventually('the archive works', () => holds(region, 'Archiving'));
+    await region.runtime.eventually('the archive works', () => holds(region, 'Archiving'));
   };
   const [promote, backUpWest] = runbook('Promote the standby');
   const [pair, equip, fetchBundle] = runbook('Pair a new standby');
@@ -59,7 +59,7 @@ test('a site is lost, its standby is promoted and paired again, and the new site
   const site = (self, peer) =>
     manifest(
       'MysqlCluster',
-      east.box.profile.spec({
+      east.runtime.profile.spec({
         replicas: 1,
         mysql: { version: found.installation.version.slice(0, 3) },
         tls: { mode: 'required', extraNames: [DNS_NAME] },
@@ -86,7 +86,7 @@ test('a site is lost, its standby is promoted and paired again, and the new site
     done
     kubectl radondb site pair shop --context east --peer-context west\n`);
   // The client gets its CA bundle from the site that will be lost.
-  await east.box.eventually('the bundle has both CAs', async () => {
+  await east.runtime.eventually('the bundle has both CAs', async () => {
     await run(fetchBundle.replace('west', 'east'));
     return (await readFile(join(folder, 'ca.crt'), 'utf8')).match(/BEGIN/g).length > 1;
   });
@@ -113,5 +113,5 @@ test('a site is lost, its standby is promoted and paired again, and the new site
   t.diagnostic(await writer.check('east'));
   await run('kubectl radondb verify shop --site --context west --load 100\n');
   for (const region of [west, north])
-    await region.box.eventually(`${region.name} is Ready`, () => holds(region, 'Ready'));
+    await region.runtime.eventually(`${region.name} is Ready`, () => holds(region, 'Ready'));
 });

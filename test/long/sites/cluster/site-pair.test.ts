@@ -39,7 +39,7 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
   it('is compared with the active site, which finds a row that did not replicate', async () => {
     const verify = (name) => demo.run('verify', name, '--site', '--load', '100');
     assert.match((await verify('demo')).out, /No difference between site demo and site west/);
-    const active = new Site('demo', { box: demo });
+    const active = new Site('demo', { runtime: demo });
     const agent = await connect(active, 'agent');
     await agent.query('SET sql_log_bin=0');
     await agent.query('INSERT INTO app.t VALUES (99)');
@@ -89,7 +89,7 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
     await kubectl('patch', 'myc', 'west', '--type=merge', '-p', '{"spec":{"sites":null}}');
     await demo.eventually('no site', async () => (await west()).formerSite !== undefined);
     await demo.eventually('the accounts of the link have no access', async () => {
-      const site = new Site('west', { box: demo });
+      const site = new Site('west', { runtime: demo });
       const agent = await connect(site, 'agent').catch(() => null);
       const query =
         "SELECT User FROM mysql.user WHERE User LIKE 'radondb%link' AND authentication_string NOT LIKE '%INVALID%'";

@@ -27,7 +27,7 @@ async function aBlockedReplay(t, account) {
   const sites = new TwoSites(false, { RADONDB_LOCAL_BACKUPS: 'manual' });
   t.after(() => sites.close());
   const { active: east, standby: west } = sites;
-  const eventually = (what, look) => east.box.eventually(what, look, { retry: true });
+  const eventually = (what, look) => east.runtime.eventually(what, look, { retry: true });
   await sites.start({ east: 1, west: 1 }, { tls: { mode: 'required' } });
   await setSites(west, { staleReads: true });
   await query(east, 'CREATE TABLE app.t (n INT PRIMARY KEY)');
@@ -105,7 +105,7 @@ test('a wrong archive key is reported early, and a promotion counts what it cost
   await setKey(await generateIdentity());
   assert.match(await reports(west, 'ArchiveKeyInvalid'), /not encrypted for the given private key/);
   sites.cutLink();
-  await east.box.eventually(
+  await east.runtime.eventually(
     'nothing is received',
     async () => (await query(west, 'SHOW REPLICA STATUS', 'agent'))[0].Replica_IO_Running !== 'Yes',
   );

@@ -15,10 +15,10 @@ it("an administrator's accounts survive a site switch", {
   const sites = new TwoSites(false);
   t.after(() => sites.close());
   await sites.start({ east: 1, west: 1 });
-  const { box } = sites.active;
+  const { runtime } = sites.active;
   async function run(user: string, sql: string): Promise<unknown> {
     const login = {
-      ...(await box.login(sites.active.name)),
+      ...(await runtime.login(sites.active.name)),
       user,
       password,
       multipleStatements: true,
@@ -26,7 +26,7 @@ it("an administrator's accounts survive a site switch", {
     const session = await mysql.createConnection(login);
     return await session.query(sql).finally(() => session.destroy());
   }
-  const ready = await declaredObjects(box, { cluster: 'east' }).user('dba', password, {
+  const ready = await declaredObjects(runtime, { cluster: 'east' }).user('dba', password, {
     administrator: true,
   });
   assert.equal(ready.status, 'True', ready.message);
@@ -36,7 +36,7 @@ it("an administrator's accounts survive a site switch", {
     CREATE TABLE t (id INT PRIMARY KEY); CREATE USER radondb_replication_link@'127.%'`,
   );
   await sites.switch();
-  await box.eventually('a write', () => run('worker', 'REPLACE INTO t VALUES (1)'), {
+  await runtime.eventually('a write', () => run('worker', 'REPLACE INTO t VALUES (1)'), {
     retry: true,
   });
   await assert.rejects(run('worker', 'DELETE FROM mysql.func'), { errno: 1142 });

@@ -42,7 +42,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   let lastRow = 0;
 
   const eventually = (what: string, look: () => Promise<boolean>) =>
-    east.box.eventually(what, look, { retry: true });
+    east.runtime.eventually(what, look, { retry: true });
   const insert = (site: Site) => query(site, `INSERT INTO app.t VALUES (${++lastRow})`);
   const roleOf = async (site: Site) => (await site.status()).sites?.role;
   const switchTo = async (site: Site, retries = 2) => {
@@ -306,8 +306,8 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     sites.cutLink();
     await promote(west);
     await insert(east);
-    const [segments] = globSync('**/default/east/*/binlog', { cwd: east.box.data });
-    const store = new VolumeStore(join(east.box.data, segments!, '../..'), '');
+    const [segments] = globSync('**/default/east/*/binlog', { cwd: east.runtime.data });
+    const store = new VolumeStore(join(east.runtime.data, segments!, '../..'), '');
     const archivedOf = async (gtids) => {
       const { spans } = await readArchive(store, `${basename(dirname(segments!))}/`);
       return String(intersectGtids(unionGtids(EMPTY_GTIDS, ...spans.map((it) => it.gtids)), gtids));
@@ -348,7 +348,9 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     process.kill(agentPid, 'SIGSTOP');
     try {
       await purgeUnsentRow();
-      for (const segment of globSync(join(east.box.data, 'backups/default/east/*/binlog/*.seg')))
+      for (const segment of globSync(
+        join(east.runtime.data, 'backups/default/east/*/binlog/*.seg'),
+      ))
         rmSync(segment, { force: true });
     } finally {
       sites.mendLink();

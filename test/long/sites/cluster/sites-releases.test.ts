@@ -15,7 +15,7 @@ for (const older of ['active', 'standby'] as const)
   test(`sites pair and switch when the ${older} site is older`, { skip }, async (t) => {
     const sites = new TwoSites(true);
     t.after(() => sites.close());
-    sites[older].box.main = join(await releasedRoot(LAST_RELEASE), 'cli/src/main.ts');
+    sites[older].runtime.main = join(await releasedRoot(LAST_RELEASE), 'cli/src/main.ts');
     await sites.start({ east: 2, west: 1 });
     const workload = await startWorkload(sites);
     t.after(() => workload.stop());

@@ -33,14 +33,14 @@ async function anActiveSite(t, backups: string) {
   });
   Object.assign(east.relay, { roundTripMs: 80, bytesPerSecond: LINK_BYTES_PER_SECOND });
   await sites.startAlone(3);
-  const sql = (text) => east.box.read('mysql', 'east', '--', '-Ne', text);
+  const sql = (text) => east.runtime.read('mysql', 'east', '--', '-Ne', text);
   await sql(`CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, note JSON);
     CREATE TABLE steady (n INT PRIMARY KEY)`);
   for (let done = 0; done < MEGABYTES; done += 10) await sql(ORDERS);
-  const login = await east.box.login('east');
+  const login = await east.runtime.login('east');
   writer = new SteadyWriter({ connect: () => connectMysql(login), pauseMs: 20, retryMs: 200 });
   const logged = (text: string) =>
-    globSync(`${east.box.data}/clusters/west/members/*/logs/agent.log`)
+    globSync(`${east.runtime.data}/clusters/west/members/*/logs/agent.log`)
       .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
       .filter((line) => line.includes(`"msg":"${text}`))
       .map((line) => JSON.parse(line));
@@ -49,7 +49,7 @@ async function anActiveSite(t, backups: string) {
     await sites.standby.whole();
     await sites.converged();
     writer.assertStored(
-      await east.box.ok('mysql', 'west', '--replica', '--', '-Ne', 'TABLE steady'),
+      await east.runtime.ok('mysql', 'west', '--replica', '--', '-Ne', 'TABLE steady'),
     );
   };
   return { sites, east, west: sites.standby, logged, finish };

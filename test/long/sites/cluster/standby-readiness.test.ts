@@ -31,7 +31,7 @@ describe('a standby that may become production', {
   let west: Site;
 
   const eventually = (what: string, look: () => Promise<unknown>) =>
-    east.box.eventually(what, look, { withinMs: 90_000, retry: true });
+    east.runtime.eventually(what, look, { withinMs: 90_000, retry: true });
   const patch = (site: Site, resource, name: string, value: object) =>
     withKube(site, ({ client, call }) =>
       client.patch(resource, named(name), { type: 'merge', value }, call),
@@ -63,7 +63,8 @@ describe('a standby that may become production', {
     return true;
   }
 
-  const read = ({ box, name }: Site) => box.run('mysql', name, '--replica', '--', '-e', 'SELECT 1');
+  const read = ({ runtime, name }: Site) =>
+    runtime.run('mysql', name, '--replica', '--', '-e', 'SELECT 1');
   const isReady = async (site: Site) =>
     (await fetch(`http://${(await firstMember(site)).host}:9104/readyz`)).ok;
   async function servesReads(site: Site, expected: boolean): Promise<void> {
@@ -86,7 +87,7 @@ describe('a standby that may become production', {
   it('accepts a client that verifies the other site, also after a CA rotation', async () => {
     const ofEast = async () => ({
       ...(await secretOf(east, 'east-credentials')),
-      'ca.crt': readFileSync(join(east.box.data, 'clusters/east/ca.crt'), 'utf8'),
+      'ca.crt': readFileSync(join(east.runtime.data, 'clusters/east/ca.crt'), 'utf8'),
     });
     await eventually('west is verified', async () => logIn(west, await ofEast()));
     const earlier = await ofEast();
@@ -118,7 +119,7 @@ describe('a standby that may become production', {
     assert.match(await reports(west, 'SiteHasNoBackups'), /Site west has no spec.backup/);
     await east.whole();
     await east.aimRelay();
-    const printed = await command(east, 'site', 'pair', 'east', '--peer-data', west.box.data);
+    const printed = await command(east, 'site', 'pair', 'east', '--peer-data', west.runtime.data);
     assert.match(printed, /warning: Site west has no spec.backup/);
     assert.match(printed, /no MysqlUser default\/absent, default\/late\./);
   });

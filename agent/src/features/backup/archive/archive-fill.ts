@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { intersectGtids, isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
 import type { ArchiverInput, HoleMessage } from '@radondb/backup/archiver';
-import { currentPrimaryship } from '../../../ha/core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../../ha/core/cluster-log.ts';
 import { primaryArchive } from '../../../tasks/primary-archive.ts';
 import type { BackgroundTask, TaskContext } from '../../../tasks/task.ts';
 import { startWorker } from '../../../workers/start-worker.ts';
@@ -38,7 +38,7 @@ export const archiveFill: BackgroundTask = {
 async function holeOf(context: TaskContext, signal: AbortSignal): Promise<HoleMessage | null> {
   const { view } = context;
   const own = view.observation();
-  const within = view.health(currentPrimaryship(view.cluster())?.primary ?? '')?.health.purged;
+  const within = view.health(currentPrimaryTerm(view.cluster())?.primary ?? '')?.health.purged;
   if (own === null || within === undefined) return null;
   const supply = intersectGtids(subtractGtids(own.executed, own.purged), parseGtidSet(within));
   if (isEmptyGtids(supply)) return null;

@@ -9,7 +9,7 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api/gtid';
-import type { Primaryship } from '../../../ha/core/cluster-log.ts';
+import type { PrimaryTerm } from '../../../ha/core/cluster-log.ts';
 import { beyond } from '../../../ha/core/content.ts';
 
 /** The healthy replica of the backup Job's MySQL `series` that has applied the most, or null. */
@@ -47,9 +47,9 @@ export function laggingDonor(
 export function settlement(
   gtids: GtidSet,
   watermark: GtidSet | null,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): BackupCheck['verdict'] {
   if (watermark === null) return 'pending';
   if (containsGtids(watermark, gtids)) return 'settled';
-  return isEmptyGtids(beyond(subtractGtids(gtids, watermark), primaryship)) ? 'pending' : 'void';
+  return isEmptyGtids(beyond(subtractGtids(gtids, watermark), primaryTerm)) ? 'pending' : 'void';
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { readJson, removeDurably, writeJsonDurably } from '@radondb/runtime/files';
 import type { RestoreLayout } from '../../../ha/mysqld/files/restored-folders.ts';
 
-export const MOST_ATTEMPTS = 3;
+export const MAX_ATTEMPTS = 3;
 
 /** While this record exists, the staged folder belongs to the request with this ID. */
 export interface Attempts {

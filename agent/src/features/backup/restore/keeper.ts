@@ -19,7 +19,7 @@ import {
   restoreLayout,
 } from '../../../ha/mysqld/files/restored-folders.ts';
 import { startWorker } from '../../../workers/start-worker.ts';
-import { MOST_ATTEMPTS, readAttempts, removeAttempts, writeAttempts } from './attempts.ts';
+import { MAX_ATTEMPTS, readAttempts, removeAttempts, writeAttempts } from './attempts.ts';
 import { stageEmptyServer } from './empty-start.ts';
 import type { RestoreInput } from './restore.worker.ts';
 
@@ -175,7 +175,7 @@ export class RestoreKeeper {
     const earlier = await readAttempts(this.#layout);
     if (earlier?.id !== id) await this.#clear();
     let { count, problem } = earlier?.id === id ? earlier : { count: 0, problem: '' };
-    while (count < MOST_ATTEMPTS) {
+    while (count < MAX_ATTEMPTS) {
       await save(count + 1, 'The member was restarted, for example after an OOM kill');
       this.#parts.log.info({ id, to: request.to, attempt: count + 1 }, 'restore started');
       try {
@@ -189,14 +189,14 @@ export class RestoreKeeper {
         problem = message;
         // The volume may be full.
         await save(count, problem).catch(() => {});
-        if (!mayPass || (!isInterrupted && count < MOST_ATTEMPTS)) throw error;
+        if (!mayPass || (!isInterrupted && count < MAX_ATTEMPTS)) throw error;
         this.#parts.log.warn({ id, reason, message }, 'an attempt to restore has failed');
       }
     }
     // The failure is reported until the agent restarts, which allows more attempts.
     await save(0, '').catch(() => {});
     const advice = isBootstrap ? `To continue, delete the pod ${this.#parts.config.member}. ` : '';
-    const summary = `The restore has failed ${MOST_ATTEMPTS} times. ${advice}The last cause`;
+    const summary = `The restore has failed ${MAX_ATTEMPTS} times. ${advice}The last cause`;
     throw new RestoreError('TooManyAttempts', `${summary}: ${problem}`);
   }
 

@@ -1,7 +1,7 @@
 /** Keeps a restore within the disk space and the memory that its member can spare. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatBytes } from '@radondb/api';
-import { LEAST_REPLAY_BYTES, RestoreError, type RestoreOptions } from '@radondb/backup/restore';
+import { MIN_REPLAY_BYTES, RestoreError, type RestoreOptions } from '@radondb/backup/restore';
 import { anySignal } from '@radondb/runtime';
 import type { DiskSpace } from '@radondb/runtime/files';
 import { atRiskBelowBytes, lowBelowBytes, stopsBelowBytes } from '../../../ha/core/disk-space.ts';
@@ -41,7 +41,7 @@ export async function withResourceLimits<T>(
   const serverMemory = async (): Promise<number | undefined> => {
     const free = await around.freeMemory();
     if (free === undefined) return undefined;
-    const needed = LEAST_REPLAY_BYTES + STOP_BYTES;
+    const needed = MIN_REPLAY_BYTES + STOP_BYTES;
     if (free < needed)
       throw lackOfMemory(
         around,
@@ -68,7 +68,7 @@ export async function withResourceLimits<T>(
 
 /** What the server of a backup Job may use. The Job has no database to protect, so it always tries. */
 export function jobServerMemory(freeBytes: number): number {
-  return Math.max(LEAST_REPLAY_BYTES, (freeBytes - STOP_BYTES) * BOOTSTRAP_SHARE);
+  return Math.max(MIN_REPLAY_BYTES, (freeBytes - STOP_BYTES) * BOOTSTRAP_SHARE);
 }
 
 /** The member's disk thresholds, plus one unit for the writes between two checks. */

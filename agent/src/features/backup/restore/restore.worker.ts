@@ -16,7 +16,7 @@ import { trackProgress } from '@radondb/backup/job';
 import {
   inspectPlan,
   inspectStatements,
-  LEAST_REPLAY_BYTES,
+  MIN_REPLAY_BYTES,
   type RestorePlan,
   readTimelines,
   requireNoLaterTimeline,
@@ -180,5 +180,5 @@ async function ownTimelines(
 function plannedMemoryOf(myCnf: string): number | undefined {
   const last = [...myCnf.matchAll(/^innodb_buffer_pool_size = (.*)$/gm)].at(-1)?.[1];
   const bytes = last === undefined ? undefined : wholeNumber(last);
-  return bytes === undefined ? undefined : Number(bytes) + LEAST_REPLAY_BYTES;
+  return bytes === undefined ? undefined : Number(bytes) + MIN_REPLAY_BYTES;
 }

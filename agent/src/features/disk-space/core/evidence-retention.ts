@@ -2,7 +2,7 @@
 
 /** The time that a user has to copy evidence after a failover. */
 const MIN_AGE_MS = 86_400_000;
-const MOST_REMOVABLE = 100;
+const MAX_REMOVABLE = 100;
 
 export interface SavedEvidence {
   readonly name: string;
@@ -23,7 +23,7 @@ export function evidenceToRemove(
   const removed: SavedEvidence[] = [];
   let bytes = evidenceBytes(all);
   for (const oldest of removable) {
-    const fits = bytes <= maxBytes && removable.length - removed.length <= MOST_REMOVABLE;
+    const fits = bytes <= maxBytes && removable.length - removed.length <= MAX_REMOVABLE;
     if (fits || nowMs - oldest.savedAtMs < MIN_AGE_MS) break;
     removed.push(oldest);
     bytes -= oldest.bytes;

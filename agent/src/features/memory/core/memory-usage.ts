@@ -7,7 +7,7 @@ const MIB = 1024 ** 2;
 /** When a JSON aggregate is complete, mysqld converts it to a string. 8.4 can copy it first. */
 const JSON_COPIES = 2.5;
 /** Statements with less only handle single documents. */
-const LEAST_JSON_BYTES = 32 * 1024;
+const MIN_JSON_BYTES = 32 * 1024;
 const PAGES_PER_HUGE_PAGE = 512;
 /** A session that is this many times smaller than the largest is not the cause. */
 const BYSTANDER_RATIO = 4;
@@ -121,7 +121,7 @@ export class MemoryUsage {
     const growth = Math.max(0, heldBytes - this.#lowBytes - counted);
     const continued = ({ id, jsonBytes }: SessionMemory): Consumer | undefined => {
       const before = this.#known.get(id);
-      const isSameValue = before && jsonBytes >= Math.max(LEAST_JSON_BYTES, before.jsonBytes);
+      const isSameValue = before && jsonBytes >= Math.max(MIN_JSON_BYTES, before.jsonBytes);
       return isSameValue && before.touchedBytes > 0 ? before : undefined;
     };
     const touched = (session: SessionMemory): number => {

@@ -13,7 +13,7 @@ import type {
   SourceFinding,
   TableProgress,
 } from '@radondb/api/agent-protocol';
-import { type MigrationProgress, MOST_LISTED } from '@radondb/api/v1';
+import { MAX_LISTED, type MigrationProgress } from '@radondb/api/v1';
 import type { SourceFacts } from '../../../ha/core/migration.ts';
 import type { MysqlObservation } from '../../../ha/ports.ts';
 
@@ -101,7 +101,7 @@ function sentence(error: string): string {
 export function problemOfCheck(findings: readonly SourceFinding[]): MigrationProblem | null {
   const errors = findings.filter(({ severity }) => severity === 'error');
   if (errors.length === 0) return null;
-  const message = errors.slice(0, MOST_LISTED).map(describeFinding).join(' ');
+  const message = errors.slice(0, MAX_LISTED).map(describeFinding).join(' ');
   return { reason: 'SourceCheckFailed', message };
 }
 
@@ -118,13 +118,13 @@ export function differencesOf({ differences, skipped }: Comparison): string[] {
     ),
     ...skipped.map(({ name, cause }) => `${name} could not be compared: ${cause}`),
   ]
-    .slice(0, MOST_LISTED)
+    .slice(0, MAX_LISTED)
     .map(shorten);
 }
 
 export function progressOf(progress: TableProgress): MigrationProgress {
   const { percent, secondsLeft, tablesDone, tablesTotal, active } = progress;
-  const tables = active.slice(0, MOST_LISTED).map(({ table, rows, rowsTotal }) => ({
+  const tables = active.slice(0, MAX_LISTED).map(({ table, rows, rowsTotal }) => ({
     name: table,
     rowsDone: Math.round(rows),
     rowsTotal: Math.round(rowsTotal),

@@ -13,7 +13,7 @@ import {
   subtractGtids,
 } from '@radondb/api';
 import { everyOne, MAX_TIMER_MS, whileProgressing } from '@radondb/runtime';
-import { lastOpened, type Primaryship } from '../../core/cluster-log.ts';
+import { lastOpened, type PrimaryTerm } from '../../core/cluster-log.ts';
 import { isWholeAgain } from '../../core/content.ts';
 import type { ServerContent } from '../../ports.ts';
 import type { MemberContext, Needs } from '../context.ts';
@@ -40,16 +40,16 @@ export class EpochRefusedError extends Error {
  */
 export async function prepareEpoch(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   afterBarrier: () => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
   const { server, file, cluster, clock, primaryState } = context;
-  const { epoch } = primaryship;
+  const { epoch } = primaryTerm;
   const steps: TimedStep[] = [];
   const done = (name: string): void => void steps.push({ name, atMs: clock.unixMs() });
 
-  const held = await applyBase(context, primaryship, signal);
+  const held = await applyBase(context, primaryTerm, signal);
   await cancelRepair(context);
   done('drained');
   requireElected(context, epoch, signal);
@@ -67,7 +67,7 @@ export async function prepareEpoch(
         // Other members can join from now on, so the raft log must never be bootstrapped again.
         founds: null,
         amnesiaSinceEpoch:
-          lost !== null && isWholeAgain(lost, held.executed, primaryship) ? null : lost,
+          lost !== null && isWholeAgain(lost, held.executed, primaryTerm) ? null : lost,
         configVersion: Math.max(cluster.state.config.version, file.record.configVersion),
       })
       .then(() => done('recorded')),
@@ -121,11 +121,11 @@ export async function prepareEpoch(
  */
 async function applyBase(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<ServerContent> {
   const { server } = context;
-  const base = parseGtidSet(primaryship.base);
+  const base = parseGtidSet(primaryTerm.base);
   context.replicaState.closeForPromotion();
   if (server.state === 'down') await startAndCheckData(context, base, signal);
   const first = server.sql.content();
@@ -138,9 +138,9 @@ async function applyBase(
     await withForceApply(context, { unapplied, drain: applyAll }, signal);
     held = await server.sql.content();
   }
-  if (held.serverUuid !== primaryship.uuid) {
+  if (held.serverUuid !== primaryTerm.uuid) {
     throw new EpochRefusedError(
-      `its server_uuid changed from ${primaryship.uuid} to ${held.serverUuid} after the election`,
+      `its server_uuid changed from ${primaryTerm.uuid} to ${held.serverUuid} after the election`,
     );
   }
   if (!containsGtids(held.executed, base)) {

@@ -1,7 +1,7 @@
 /** A departing voter stops acknowledging (docs/design/failover.md, "Membership", step 2). */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import type { Silence } from '../../core/voter-change.ts';
 import type { Needs } from '../context.ts';
 import { sourceOf } from '../replication/source.ts';
@@ -19,7 +19,7 @@ export async function stopAcknowledging(
 ): Promise<void> {
   const { cluster, file, server, replicaState } = context;
   const { state } = cluster;
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   const isCurrent =
     state.epoch === request.epoch &&
     state.phase === 'open' &&

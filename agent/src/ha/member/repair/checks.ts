@@ -8,7 +8,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import { timeoutSignal } from '@radondb/runtime';
-import { isReader, type Primaryship } from '../../core/cluster-log.ts';
+import { isReader, type PrimaryTerm } from '../../core/cluster-log.ts';
 import { beyond, unsentGtids } from '../../core/content.ts';
 import { isMigrating } from '../../core/site.ts';
 import { markUnsound, unsoundKindOf } from '../../disk/unsound.ts';
@@ -48,7 +48,7 @@ export class DataChecks {
     this.#applier = new ApplierWatch(context);
   }
 
-  run(current: Primaryship): void {
+  run(current: PrimaryTerm): void {
     this.#errantCheck ??= this.#checkErrant(current)
       .catch((error: unknown) =>
         this.#context.log.warn({ error: String(error) }, 'cannot check errant transactions'),
@@ -61,7 +61,7 @@ export class DataChecks {
   }
 
   /** Handles transactions that were written on this replica (I4). */
-  async #checkErrant(current: Primaryship): Promise<void> {
+  async #checkErrant(current: PrimaryTerm): Promise<void> {
     const { cluster, server, repair, replicaState, observed } = this.#context;
     const seen = observed.observation;
     const { generation } = server;
@@ -82,7 +82,7 @@ export class DataChecks {
    * Records transactions that the source has skipped. Only a clone supplies them, and
    * core/choose.ts elects no member that lacks them.
    */
-  #checkSkipped(current: Primaryship): void {
+  #checkSkipped(current: PrimaryTerm): void {
     const { file, log, replicaState, observed, otherSite } = this.#context;
     const seen = observed.observation;
     const isOfThisEpoch = liveEpoch(replicaState.following, this.#context.server) === current.epoch;

@@ -6,7 +6,7 @@
 import { containsGtids, EMPTY_GTIDS, formatGtidSet, type GtidSet, unionGtids } from '@radondb/api';
 import { aborted, codeOf, messageOf } from '@radondb/runtime';
 import { chooseCloneDonor } from '../../core/clone.ts';
-import type { Primaryship } from '../../core/cluster-log.ts';
+import type { PrimaryTerm } from '../../core/cluster-log.ts';
 import { beyond } from '../../core/content.ts';
 import { mayRewind } from '../../core/site.ts';
 import { markUnsound } from '../../disk/unsound.ts';
@@ -23,7 +23,7 @@ import { requirePreparedPrimary } from './preconditions.ts';
 import { seedSources } from './site-seed.ts';
 
 interface ReseedReason {
-  readonly primaryship: Primaryship;
+  readonly primaryTerm: PrimaryTerm;
   readonly why: string;
 }
 
@@ -39,16 +39,16 @@ export async function cloneData(
 ): Promise<void> {
   const { cluster, supervisor, repair, replicaState } = context;
   const { copy } = repair;
-  const { primaryship } = reason;
-  if (copy?.stage === 'failed') return await handleFailure(context, copy, primaryship, signal);
+  const { primaryTerm } = reason;
+  if (copy?.stage === 'failed') return await handleFailure(context, copy, primaryTerm, signal);
   if (copy === null && cluster.state.phase !== 'open')
-    await requirePreparedPrimary(context, primaryship);
+    await requirePreparedPrimary(context, primaryTerm);
   replicaState.stopServing();
   if (copy === null && repair.isVoluntary && !context.observed.hung)
     await supervisor.stopForRebuild();
   else await supervisor.kill('DataReplacement');
   if (copy === null) await startCopy(context, reason, wake, signal);
-  else if (copy.approvedIn === primaryship.epoch) await swap(context, copy, reason, signal);
+  else if (copy.approvedIn === primaryTerm.epoch) await swap(context, copy, reason, signal);
 }
 
 async function startCopy(
@@ -58,21 +58,21 @@ async function startCopy(
   signal: AbortSignal,
 ): Promise<void> {
   const { log, config, clock, repair } = context;
-  const { primaryship, why } = reason;
-  const obstacle = whyCannotClone(context, primaryship.primary);
+  const { primaryTerm, why } = reason;
+  const obstacle = whyCannotClone(context, primaryTerm.primary);
   if (obstacle !== null) throw new Error(obstacle);
   const saved = await keepEvidence(context, reason, signal);
-  const { donor, from } = await findDonor(context, primaryship);
+  const { donor, from } = await findDonor(context, primaryTerm);
   const plan = {
     why,
-    epoch: primaryship.epoch,
+    epoch: primaryTerm.epoch,
     donor,
     from,
     saved,
     isVoluntary: repair.isVoluntary,
     hasMemoryForTwoServers: await hasMemoryForTwoServers(config),
   };
-  const primary = await upstreamSource(context, primaryship);
+  const primary = await upstreamSource(context, primaryTerm);
   if (primary === null) throw new Error(`this pod has no link to ${donor}`);
   signal.throwIfAborted();
   log.info({ donor, why }, 'clone started');
@@ -85,15 +85,15 @@ async function startCopy(
 
 async function findDonor(
   context: Needs<'cluster' | 'config' | 'peers' | 'repair' | 'series'>,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): Promise<Pick<CopyPlan, 'donor' | 'from'>> {
   const { cluster, config, repair, series } = context;
-  const { primary } = primaryship;
+  const { primary } = primaryTerm;
   if (primary === config.member) return { donor: `site ${cluster.state.site?.peer}`, from: 'site' };
   const names = otherVoters(context).filter((it) => it !== primary && !repair.failedDonors.has(it));
   const reports = (await reportsOf(context, names)).filter((it) => it !== null);
   const own = { series: series?.program, differing: config.election?.differing ?? [] };
-  const donor = chooseCloneDonor(reports, primaryship, own);
+  const donor = chooseCloneDonor(reports, primaryTerm, own);
   return { donor, from: donor === primary ? 'primary' : 'replica' };
 }
 
@@ -136,19 +136,19 @@ async function runCopy(
 async function handleFailure(
   context: MemberContext,
   { plan, error, usesOldData, siteDonor }: Copy,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<void> {
   const { server, supervisor, repair, log } = context;
   const isDonorAtFault = plan.from === 'replica' && !isOutOfSpace(error);
   repair.endCopy(isDonorAtFault ? plan.donor : siteDonor);
   // In these cases the member first finds out again whether its data must be replaced.
-  const isOutdated = usesOldData || plan.epoch !== primaryship.epoch;
+  const isOutdated = usesOldData || plan.epoch !== primaryTerm.epoch;
   if (isDonorAtFault || (isOutdated && repair.why === null && supervisor.hasData))
     return log.warn({ donor: plan.donor, error: messageOf(error) }, 'the clone has failed');
   if (!isOutOfSpace(error) || isOutdated) throw error;
   if (supervisor.hasData)
-    return await freeDiskSpace(context, { primaryship, isSaved: plan.saved !== null }, signal);
+    return await freeDiskSpace(context, { primaryTerm, isSaved: plan.saved !== null }, signal);
   // An interrupted removal may have left files behind.
   await server.removeData();
   throw error;
@@ -164,13 +164,13 @@ async function swap(
   const { file, log, supervisor, repair } = context;
   const { donor, epoch, saved } = copy.plan;
   const unsound = copy.data?.unsound ?? null;
-  if (epoch !== reason.primaryship.epoch || copy.usesOldData)
+  if (epoch !== reason.primaryTerm.epoch || copy.usesOldData)
     await keepEvidence(context, reason, signal, saved ?? EMPTY_GTIDS);
   // The checks have continued, and saving the evidence can take long.
-  if (copy.approvedIn !== reason.primaryship.epoch) return;
+  if (copy.approvedIn !== reason.primaryTerm.epoch) return;
   // The member becomes amnesiac only now (I8), unless `freeDiskSpace` has run: an interrupted clone
   // leaves the old data, which may be the only complete copy.
-  await recordDataLoss(context, reason.primaryship, signal);
+  await recordDataLoss(context, reason.primaryTerm, signal);
   if (unsound !== null) await file.update(markUnsound('clone', unsound));
   try {
     await copy.swap();
@@ -209,14 +209,14 @@ async function keepEvidence(
   if (!supervisor.hasData || file.record.outdated === true) return saved;
   try {
     const disk = await server.scan();
-    const content = beyond(unionGtids(disk.binlog, disk.relayLog), reason.primaryship);
+    const content = beyond(unionGtids(disk.binlog, disk.relayLog), reason.primaryTerm);
     if (containsGtids(saved, content)) return saved;
     const folder = await server.saveEvidence({
       content,
       // A recovery or a discarded site history rules out a rewind, because it gives up acknowledged writes.
       unacknowledged: mayRewind(context.cluster.state, file.record.inService),
       reason: reason.why,
-      epoch: reason.primaryship.epoch,
+      epoch: reason.primaryTerm.epoch,
       signal,
     });
     log.warn({ folder, content: formatGtidSet(content) }, 'saved the errant transactions');

@@ -2,7 +2,7 @@
 import { parseGtidSet } from '@radondb/api';
 import { anySignal, messageOf, pause } from '@radondb/runtime';
 import { whyDiscardCopy } from '../../core/clone.ts';
-import { currentPrimaryship, type Primaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm, type PrimaryTerm } from '../../core/cluster-log.ts';
 import type { ClonedData } from '../../ports.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { reportsOf } from '../peer-reports.ts';
@@ -49,7 +49,7 @@ async function approve(
 ): Promise<number> {
   const { cluster, config, file, health, repair } = context;
   if (copy.plan.from === 'site') await recordPeerNoOps(context);
-  const current = currentPrimaryship(cluster.state);
+  const current = currentPrimaryTerm(cluster.state);
   const isOpen = cluster.state.phase === 'open';
   if (current?.epoch !== file.record.promise) throw new Error('no primary is available');
   const { primary, epoch } = current;
@@ -79,7 +79,7 @@ async function approve(
 export async function whyDistrustDonor(
   context: Needs<'config' | 'otherSite' | 'peers'>,
   { plan: { donor, from }, siteDonor, signal }: Copy,
-  { primary }: Primaryship,
+  { primary }: PrimaryTerm,
 ): Promise<string | null> {
   if (siteDonor !== null) {
     const distrusted = await context.otherSite.link?.seeds?.distrusted(signal);

@@ -1,6 +1,6 @@
 /** Before each step, decides whether a copy continues, and whether the old data is needed. */
 import type { MemberHealth } from '@radondb/api';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import { isStandby, upstreamOf } from '../../core/site.ts';
 import type { Needs } from '../context.ts';
 import { otherVoters } from '../peer-reports.ts';
@@ -51,7 +51,7 @@ function whyObsolete(
   // A promise closes the tunnel (D3).
   if (isForeign && stage === 'transferring' && !survivesEpochs)
     return `epoch ${state.epoch} has begun`;
-  const lead = currentPrimaryship(state)?.primary;
+  const lead = currentPrimaryTerm(state)?.primary;
   if (lead !== config.member) return survivesEpochs && lead ? `${lead} was elected` : null;
   const staysLead = isForeign && isStandby(state) && upstreamOf(state) !== null;
   return staysLead ? null : 'this member was elected with its old data';
@@ -60,7 +60,7 @@ function whyObsolete(
 /** Whether fewer than W other replicas have a mysqld in one of `states`. */
 function doCommitsNeedMember(context: Context, states: readonly string[]): boolean {
   const { state } = context.cluster;
-  const primary = currentPrimaryship(state)?.primary;
+  const primary = currentPrimaryTerm(state)?.primary;
   const isVoter = state.config.voters.includes(context.config.member);
   if (primary === undefined || !isVoter || isStandby(state) || !context.health) return false;
   const able = otherVoters(context).filter(

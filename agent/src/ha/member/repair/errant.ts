@@ -2,7 +2,7 @@
 
 import { equalGtids, type GtidSet, isEmptyGtids, unionGtids } from '@radondb/api';
 import { timeoutSignal } from '@radondb/runtime';
-import { noOpsOf, type Primaryship } from '../../core/cluster-log.ts';
+import { noOpsOf, type PrimaryTerm } from '../../core/cluster-log.ts';
 import { beyond } from '../../core/content.ts';
 import { isStandby } from '../../core/site.ts';
 import { markUnsound } from '../../disk/unsound.ts';
@@ -16,17 +16,17 @@ const CONFIRM_MS = 2_000;
  * Records no-ops. A voter with real writes of its own is marked instead: it keeps acknowledging
  * until no commit depends on it, and is rebuilt then (I13). It cannot be elected meanwhile.
  *
- * @returns the primaryship, extended by the transactions with which this member may follow it
+ * @returns the primary term, extended by the transactions with which this member may follow it
  * @throws when the cluster log is unavailable
  */
 export async function tolerate(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   held: { readonly executed: GtidSet; readonly serverUuid: string | null },
-): Promise<Primaryship> {
+): Promise<PrimaryTerm> {
   const { cluster, file, log, repair, replicaState } = context;
-  const extended = (...more: GtidSet[]): Primaryship => ({
-    ...primaryship,
+  const extended = (...more: GtidSet[]): PrimaryTerm => ({
+    ...primaryTerm,
     noOps: String(unionGtids(noOpsOf(cluster.state), ...more)),
   });
   const errant = (): GtidSet => beyond(held.executed, extended());
@@ -40,7 +40,7 @@ export async function tolerate(
   }
   const rest = errant();
   const isOwn = equalGtids(rest, ownGtids(context, rest, held.serverUuid ?? ''));
-  const isCurrent = cluster.state.epoch === primaryship.epoch;
+  const isCurrent = cluster.state.epoch === primaryTerm.epoch;
   if (isEmptyGtids(rest) || !isOwn || !isCurrent || !canBeSubstituted(context)) return extended();
   repair.recordErrant(String(rest));
   replicaState.stopServing();

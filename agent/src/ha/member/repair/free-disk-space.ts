@@ -1,7 +1,7 @@
 /** Removes the old data if a clone does not fit beside it, provided that this is safe. */
 
 import { messageOf } from '@radondb/runtime';
-import type { Primaryship } from '../../core/cluster-log.ts';
+import type { PrimaryTerm } from '../../core/cluster-log.ts';
 import { unsoundKindOf } from '../../disk/unsound.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { confirmNewestEpoch, requireSubstitutes } from './preconditions.ts';
@@ -9,7 +9,7 @@ import { confirmNewestEpoch, requireSubstitutes } from './preconditions.ts';
 /** Records that this disk no longer has the transactions that it acknowledged (I8). */
 export async function recordDataLoss(
   context: Needs<'cluster' | 'file'>,
-  { epoch }: Primaryship,
+  { epoch }: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<void> {
   const { file } = context;
@@ -38,7 +38,7 @@ export function lacksSpace({ findings }: Needs<'findings'>): boolean {
  */
 export async function freeDiskSpace(
   context: MemberContext,
-  old: { readonly primaryship: Primaryship; readonly isSaved: boolean },
+  old: { readonly primaryTerm: PrimaryTerm; readonly isSaved: boolean },
   signal: AbortSignal,
 ): Promise<void> {
   const { server, cluster, config, file, log, supervisor, repair } = context;
@@ -50,7 +50,7 @@ export async function freeDiskSpace(
     if (isUsable) throw new Error('the old data is still usable');
     if (!old.isSaved) throw new Error('the transactions that only it holds could not be saved');
     if (cluster.state.phase !== 'open') throw new Error('no primary is available');
-    await requireSubstitutes(context, old.primaryship.primary, signal);
+    await requireSubstitutes(context, old.primaryTerm.primary, signal);
   } catch (why) {
     signal.throwIfAborted();
     if (isUsable) repair.withdraw();
@@ -63,7 +63,7 @@ export async function freeDiskSpace(
     });
     throw new Error(message);
   }
-  await recordDataLoss(context, old.primaryship, signal);
+  await recordDataLoss(context, old.primaryTerm, signal);
   log.warn({}, 'not enough disk space for a clone; removing the old data first');
   await server.removeData();
   await supervisor.checkForData();

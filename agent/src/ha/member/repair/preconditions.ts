@@ -10,7 +10,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import { diskFaultOf } from '@radondb/api/status';
-import type { Primaryship } from '../../core/cluster-log.ts';
+import type { PrimaryTerm } from '../../core/cluster-log.ts';
 import { type OtherReplica, whyNoSubstitute } from '../../core/repair.ts';
 import { isStandby } from '../../core/site.ts';
 import type { MemberContext, Needs } from '../context.ts';
@@ -47,16 +47,16 @@ export async function confirmNewestEpoch(
  */
 export async function requirePreparedPrimary(
   context: Needs<'config' | 'peers'>,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): Promise<void> {
   // A lead can fetch whatever it discards from the active site again.
-  if (primaryship.primary === context.config.member) return;
-  const donor = await context.peers.status(primaryship.primary, { timeoutMs: 1_000 });
+  if (primaryTerm.primary === context.config.member) return;
+  const donor = await context.peers.status(primaryTerm.primary, { timeoutMs: 1_000 });
   const prepared =
-    donor.log.epoch === primaryship.epoch && donor.mysql !== null && !donor.mysql.readOnly;
+    donor.log.epoch === primaryTerm.epoch && donor.mysql !== null && !donor.mysql.readOnly;
   if (!prepared)
     throw new Error(
-      `${primaryship.primary} does not yet have all transactions of epoch ${primaryship.epoch}, so it cannot be cloned yet`,
+      `${primaryTerm.primary} does not yet have all transactions of epoch ${primaryTerm.epoch}, so it cannot be cloned yet`,
     );
 }
 

@@ -1,7 +1,7 @@
 /** Requests a rebuild, for the user or because of inconsistent data, if I13 allows it. */
 
 import type { RebuildRequest } from '@radondb/api/agent-protocol';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { whyCannotClone } from '../series.ts';
 import { SupersededError } from '../superseded-error.ts';
@@ -60,7 +60,7 @@ function requireDonor({ cluster, config }: Needs<'cluster' | 'config'>): {
   readonly epoch: number;
   readonly primary: string;
 } {
-  const current = currentPrimaryship(cluster.state);
+  const current = currentPrimaryTerm(cluster.state);
   if (!cluster.caughtUp || cluster.state.phase !== 'open' || current === null)
     throw new SupersededError('no primary is available to clone from');
   if (current.primary === config.member)

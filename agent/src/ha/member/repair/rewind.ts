@@ -1,19 +1,19 @@
 /** A former primary removes its unacknowledged transactions before mysqld starts again. */
 
 import { formatGtidSet } from '@radondb/api';
-import type { Primaryship } from '../../core/cluster-log.ts';
+import type { PrimaryTerm } from '../../core/cluster-log.ts';
 import { beyond } from '../../core/content.ts';
 import type { Needs } from '../context.ts';
 
 /** Clears the repair request on success. Otherwise, or if a rewind is unsafe, requests a clone. */
 export async function rewind(
   context: Needs<'log' | 'repair' | 'server' | 'work'>,
-  reason: { readonly primaryship: Primaryship; readonly why: string },
+  reason: { readonly primaryTerm: PrimaryTerm; readonly why: string },
   signal: AbortSignal,
 ): Promise<void> {
   const { server, log, repair } = context;
-  const { primaryship, why } = reason;
-  const { epoch } = primaryship;
+  const { primaryTerm, why } = reason;
+  const { epoch } = primaryTerm;
   signal.throwIfAborted();
   repair.takeRewindAttempt();
   try {
@@ -21,7 +21,7 @@ export async function rewind(
       'saving and removing unacknowledged transactions',
       () =>
         server.rewind({
-          beyond: (content) => beyond(content, primaryship),
+          beyond: (content) => beyond(content, primaryTerm),
           epoch,
           reason: why,
         }),

@@ -52,8 +52,8 @@ export function seedSources(
 }
 
 /**
- * D2 and D3 for a copy that did not pass the gate. A replica can have transactions that were never
- * acknowledged, and those of a primary that this site does not follow yet.
+ * D2 and D3 for a copy that did not pass the hold-back queue. A replica can have transactions that
+ * were never acknowledged, and those of a primary that this site does not follow yet.
  * @throws until the copy can be compared with the history of the writer
  */
 export function requireSettled(

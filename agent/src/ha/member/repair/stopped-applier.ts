@@ -1,5 +1,5 @@
 /** Tracks an applier that has stopped at an error, and schedules the rebuild that repairs it. */
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import {
   isPermanent,
   kindOfApplierError,
@@ -53,7 +53,7 @@ export class ApplierWatch {
     const { file, log, cluster, config, clock, replicaState } = this.#context;
     const { epoch, phase, config: voting } = cluster.state;
     if (phase !== 'open') return;
-    const primary = currentPrimaryship(cluster.state)?.primary;
+    const primary = currentPrimaryTerm(cluster.state)?.primary;
     const names = otherVoters(this.#context).filter((name) => name !== primary);
     const reports = await reportsOf(this.#context, names);
     const others = names.map((name, index) => otherReplicaOf(name, reports[index] ?? null));

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, parseGtidSet, unionGtids } from '@radondb/api';
-import type { Primaryship } from '../../core/cluster-log.ts';
+import type { PrimaryTerm } from '../../core/cluster-log.ts';
 import { isWholeAgain } from '../../core/content.ts';
 import { isStandby } from '../../core/site.ts';
 import type { Needs } from '../context.ts';
@@ -16,31 +16,31 @@ const STATUS_MS = 1_000;
  */
 export async function becomeWhole(
   context: Needs<'clock' | 'cluster' | 'file' | 'log' | 'peers' | 'server'>,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { server, file, log, cluster } = context;
   const lost = file.record.amnesiaSinceEpoch;
   if (lost === null) return true;
-  if (isStandby(cluster.state) && primaryship.writer !== undefined) {
+  if (isStandby(cluster.state) && primaryTerm.writer !== undefined) {
     // The floor now protects what this disk once acknowledged (D4), and a lead writes no marker.
-  } else if (primaryship.epoch > lost) {
-    const base = parseGtidSet(primaryship.base);
+  } else if (primaryTerm.epoch > lost) {
+    const base = parseGtidSet(primaryTerm.base);
     if (await server.sql.waitExecuted(base, { deadlineMs: BASE_SLICE_MS, signal })) {
       const { executed } = await server.sql.content();
-      if (!isWholeAgain(lost, executed, primaryship)) return false;
+      if (!isWholeAgain(lost, executed, primaryTerm)) return false;
       // A stopped applier never reaches base(e), but receiving a later write proves as much.
     } else if (
       cluster.state.phase !== 'open' ||
-      !(await receivesMark(context, primaryship, signal))
+      !(await receivesMark(context, primaryTerm, signal))
     )
       return false;
-  } else if (!(await receivesMark(context, primaryship, signal))) return false;
+  } else if (!(await receivesMark(context, primaryTerm, signal))) return false;
   signal.throwIfAborted();
-  if (file.record.promise !== primaryship.epoch) return false;
+  if (file.record.promise !== primaryTerm.epoch) return false;
   await file.update({ amnesiaSinceEpoch: null });
   log.info(
-    { epoch: primaryship.epoch },
+    { epoch: primaryTerm.epoch },
     'this member has every acknowledged transaction again and counts in elections',
   );
   return true;
@@ -49,14 +49,14 @@ export async function becomeWhole(
 /** The marker only has to be received. A lagging replica might never apply it in time. */
 async function receivesMark(
   context: Needs<'clock' | 'peers' | 'server'>,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { server, peers, clock } = context;
   // Until the primary admits this disk, the replaced one may acknowledge later writes (X14).
   if ((await server.sql.observe(STATUS_MS)).receiver !== 'ON') return false;
   const untilMs = clock.monotonicMs() + BASE_SLICE_MS;
-  const { primary, epoch } = primaryship;
+  const { primary, epoch } = primaryTerm;
   const mark = parseGtidSet((await peers.mark(primary, { epoch }, { signal })).gtid);
   while (clock.monotonicMs() < untilMs) {
     const held = await server.sql.content();

@@ -1,5 +1,5 @@
 /** Checks the replication channel after each observation, and has it restarted if it is wrong. */
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import type { MemberContext } from '../context.ts';
 import { DataChecks, requestForReplicationError } from '../repair/checks.ts';
 
@@ -19,7 +19,7 @@ export class ReplicaChecks {
   run(): void {
     const { cluster, config, replicaState, observed } = this.#context;
     const seen = observed.observation;
-    const current = currentPrimaryship(cluster.state);
+    const current = currentPrimaryTerm(cluster.state);
     if (seen === null || current === null) return;
     this.#receiverOffRounds =
       seen.receiver === 'OFF' || !seen.applierRunning ? this.#receiverOffRounds + 1 : 0;

@@ -1,5 +1,5 @@
 /** When a voter cannot connect to the primary, checks whether it could replicate from another voter. */
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import type { MemberContext } from '../context.ts';
 import { liveEpoch } from '../epoch-mark.ts';
 import { otherVoters } from '../peer-reports.ts';
@@ -34,7 +34,7 @@ export class CutOffCheck {
 
   async #check(): Promise<void> {
     const { cluster, observed } = this.#context;
-    const primary = currentPrimaryship(cluster.state)?.primary;
+    const primary = currentPrimaryTerm(cluster.state)?.primary;
     const others = otherVoters(this.#context).filter((name) => name !== primary);
     const answers = await Promise.all(others.map((name) => this.#reaches(name).catch(() => false)));
     if (this.#rounds > 0) observed.recordCutOff(answers.includes(true) ? 'primary' : 'all');

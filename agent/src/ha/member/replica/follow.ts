@@ -13,7 +13,7 @@ import {
 } from '@radondb/api';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import { pause } from '@radondb/runtime';
-import { delayOf, type Primaryship } from '../../core/cluster-log.ts';
+import { delayOf, type PrimaryTerm } from '../../core/cluster-log.ts';
 import { type FollowPlan, lostIn, planFollow } from '../../core/content.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { tolerate } from '../repair/errant.ts';
@@ -38,62 +38,62 @@ type TrimPlan = Extract<FollowPlan, { kind: 'trim' }>;
 
 export async function followPrimary(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    await startReplication(context, primaryship, signal);
+    await startReplication(context, primaryTerm, signal);
   } catch (error) {
     if (!(error instanceof MysqlStatementError) || error.errno !== ER_REPLICA_AM_INIT_REPOSITORY)
       throw error;
-    await discardUnreadableRelayLog(context, primaryship, signal);
-    await startReplication(context, primaryship, signal);
+    await discardUnreadableRelayLog(context, primaryTerm, signal);
+    await startReplication(context, primaryTerm, signal);
   }
 }
 
 /** Its content is unknown, so the member is amnesiac until the primary has sent it again (I8). */
 async function discardUnreadableRelayLog(
   context: Needs<'cluster' | 'config' | 'file' | 'log' | 'peers' | 'server'>,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<void> {
   const { cluster, file, log, server } = context;
   await file.markAmnesiac(file.record.promise);
-  if (cluster.state.phase !== 'open') await requirePreparedPrimary(context, primaryship);
-  await confirmNewestEpoch(context, primaryship.epoch, signal);
+  if (cluster.state.phase !== 'open') await requirePreparedPrimary(context, primaryTerm);
+  await confirmNewestEpoch(context, primaryTerm.epoch, signal);
   log.warn({}, 'mysqld cannot open its relay log; fetching the unapplied transactions again');
   await server.sql.resetReplica();
 }
 
 async function startReplication(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<void> {
   const { server, file, repair, replicaState, observed } = context;
   repair.recordErrant(null);
-  if (server.state === 'down' && !(await startAndAwaitOvertake(context, primaryship, signal)))
+  if (server.state === 'down' && !(await startAndAwaitOvertake(context, primaryTerm, signal)))
     return;
-  let { plan, superReadOnly } = await planNow(context, primaryship);
+  let { plan, superReadOnly } = await planNow(context, primaryTerm);
   if (plan.kind === 'trim') {
     if (!(await server.sql.stopReceiver(RECEIVER_DEADLINE_MS)))
       throw new Error('cannot drop diverged transactions: the receiver did not stop');
-    await confirmNewestEpoch(context, primaryship.epoch, signal);
-    ({ plan, superReadOnly } = await planNow(context, primaryship));
+    await confirmNewestEpoch(context, primaryTerm.epoch, signal);
+    ({ plan, superReadOnly } = await planNow(context, primaryTerm));
   }
   if (plan.kind === 'reseed') return await closeForRepair(context, plan.void_);
   if (plan.kind === 'trim') {
-    const after = await trimRelayLog(context, { plan, primaryship }, signal);
+    const after = await trimRelayLog(context, { plan, primaryTerm }, signal);
     if (after.kind === 'reseed') return await closeForRepair(context, after.void_);
   }
   signal.throwIfAborted();
-  if (file.record.promise !== primaryship.epoch) return;
+  if (file.record.promise !== primaryTerm.epoch) return;
   const acknowledging = mayAcknowledge(context);
   const { state } = context.cluster;
   const { version } = state.config;
   const delaySeconds = delayOf(state, context.config.member);
-  const source = await upstreamSource(context, primaryship);
-  const isLead = primaryship.primary === context.config.member;
+  const source = await upstreamSource(context, primaryTerm);
+  const isLead = primaryTerm.primary === context.config.member;
   // The binlogs of the active site need not reach back to its first transaction.
   if (isLead && source !== null && isEmptyGtids((await server.sql.content()).executed)) {
     repair.request('NoData', 'it has no data yet');
@@ -105,7 +105,7 @@ async function startReplication(
   const isStuck = async (): Promise<boolean> =>
     (observed.observation ?? (await server.sql.observe(STATUS_MS))).applierError !== null;
   if (state.phase !== 'open' && (await isStuck()))
-    await requirePreparedPrimary(context, primaryship);
+    await requirePreparedPrimary(context, primaryTerm);
   if (source === null) await server.sql.startApplier();
   else if (!superReadOnly && !(await server.sql.denyWrites(1_000)))
     throw new Error('a running statement blocks setting super_read_only');
@@ -115,14 +115,14 @@ async function startReplication(
       delaySeconds,
       signal,
       onDrop: async (dropped, when) =>
-        await recordDroppedRelayLog(context, { dropped, when, primaryship }, signal),
+        await recordDroppedRelayLog(context, { dropped, when, primaryTerm }, signal),
     });
   await file.update({
     configVersion: Math.max(version, file.record.configVersion),
   });
   await reopenForReaders(context);
   replicaState.markFollowing({
-    epoch: primaryship.epoch,
+    epoch: primaryTerm.epoch,
     generation: server.generation,
     acknowledging,
     host: source?.host ?? '',
@@ -138,10 +138,10 @@ async function startReplication(
  */
 async function startAndAwaitOvertake(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (!(await startOrRequestRepair(context, primaryship, signal))) return false;
+  if (!(await startOrRequestRepair(context, primaryTerm, signal))) return false;
   if (isElectedBehind(context)) await pause(OVERTAKE_MS, signal);
   signal.throwIfAborted();
   return true;
@@ -156,12 +156,12 @@ async function closeForRepair(context: MemberContext, void_: GtidSet): Promise<v
 
 async function planNow(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): Promise<{ readonly plan: FollowPlan; readonly superReadOnly: boolean }> {
   const held = await context.server.sql.content();
   const { executed: kept, retrieved: relayed, superReadOnly } = held;
-  verifyReaders(context, unionGtids(kept, relayed), primaryship);
-  const tolerant = await tolerate(context, primaryship, held);
+  verifyReaders(context, unionGtids(kept, relayed), primaryTerm);
+  const tolerant = await tolerate(context, primaryTerm, held);
   return { plan: planFollow({ kept, relayed }, tolerant), superReadOnly };
 }
 
@@ -196,16 +196,16 @@ async function recordDroppedRelayLog(
   drop: {
     readonly dropped: GtidSet;
     readonly when: 'next' | 'done';
-    readonly primaryship: Primaryship;
+    readonly primaryTerm: PrimaryTerm;
   },
   signal: AbortSignal,
 ): Promise<void> {
   const { file, log } = context;
-  const { dropped, when, primaryship } = drop;
-  if (when === 'next') await confirmNewestEpoch(context, primaryship.epoch, signal);
-  const since = when === 'next' ? lostIn(dropped, primaryship) : file.record.promise;
+  const { dropped, when, primaryTerm } = drop;
+  if (when === 'next') await confirmNewestEpoch(context, primaryTerm.epoch, signal);
+  const since = when === 'next' ? lostIn(dropped, primaryTerm) : file.record.promise;
   await file.markAmnesiac(since);
-  const fields = { dropped: formatGtidSet(dropped), epoch: primaryship.epoch };
+  const fields = { dropped: formatGtidSet(dropped), epoch: primaryTerm.epoch };
   log.warn(fields, 'the applier stopped with an error; fetching the unapplied transactions again');
 }
 
@@ -217,12 +217,12 @@ async function recordDroppedRelayLog(
  */
 async function trimRelayLog(
   context: MemberContext,
-  { plan, primaryship }: { readonly plan: TrimPlan; readonly primaryship: Primaryship },
+  { plan, primaryTerm }: { readonly plan: TrimPlan; readonly primaryTerm: PrimaryTerm },
   signal: AbortSignal,
 ): Promise<FollowPlan> {
   const { server, file, log, cluster, config } = context;
   const slices = delayOf(cluster.state, config.member) > 0 ? 0 : TRIM_SLICES;
-  const fields = { void: formatGtidSet(plan.void_), epoch: primaryship.epoch };
+  const fields = { void: formatGtidSet(plan.void_), epoch: primaryTerm.epoch };
   log.warn(fields, 'dropping diverged transactions from the relay log');
   if (slices === 0) await server.sql.stopApplier();
   // In slices, so that a promise does not wait for a long relay log.
@@ -232,14 +232,14 @@ async function trimRelayLog(
   }
   signal.throwIfAborted();
   const after = await server.sql.content();
-  const tolerant = await tolerate(context, primaryship, after);
+  const tolerant = await tolerate(context, primaryTerm, after);
   const applied = planFollow({ kept: after.executed, relayed: EMPTY_GTIDS }, tolerant);
   if (applied.kind === 'reseed') return applied;
   const forgotten = subtractGtids(plan.mustHold, after.executed);
   if (!isEmptyGtids(forgotten)) {
     // Before `open`, only the elected member may have another copy.
-    if (cluster.state.phase !== 'open') await requirePreparedPrimary(context, primaryship);
-    const since = lostIn(forgotten, primaryship);
+    if (cluster.state.phase !== 'open') await requirePreparedPrimary(context, primaryTerm);
+    const since = lostIn(forgotten, primaryTerm);
     await file.markAmnesiac(since);
   }
   await server.sql.resetReplica();

@@ -7,7 +7,7 @@
  */
 
 import { containsGtids, parseGtidSet } from '@radondb/api';
-import { currentPrimaryship, delayOf } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm, delayOf } from '../../core/cluster-log.ts';
 import { isStandby } from '../../core/site.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { isLead, servingEpoch } from '../roles.ts';
@@ -26,7 +26,7 @@ export function updateLag(context: MemberContext): void {
   const nowMs = clock.monotonicMs();
   const seen = observed.observation;
   const latest = latestReport(context, nowMs);
-  const primary = currentPrimaryship(context.cluster.state)?.primary;
+  const primary = currentPrimaryTerm(context.cluster.state)?.primary;
   const reports = replicaState.primaryReports.filter((mark) => mark.primary === primary);
   if (seen !== null) otherSite.measureLag(seen.executed);
   const isPrimary = servingEpoch(context) !== null || isLead(context);
@@ -68,7 +68,7 @@ function latestReport(
   { health, cluster }: Needs<'cluster' | 'health'>,
   nowMs: number,
 ): PrimaryReport | null {
-  const primary = currentPrimaryship(cluster.state)?.primary;
+  const primary = currentPrimaryTerm(cluster.state)?.primary;
   const last = primary === undefined ? null : (health?.of(primary) ?? null);
   if (primary === undefined || last === null || last.health.serving === null) return null;
   if (nowMs - last.heardAtMs > SAMPLING_MS) return null;

@@ -1,7 +1,7 @@
 /** Decides when a replica accepts read clients. It replicates and acknowledges either way. */
 
 import { containsGtids, parseGtidSet } from '@radondb/api';
-import { delayOf, type Primaryship } from '../../core/cluster-log.ts';
+import { delayOf, type PrimaryTerm } from '../../core/cluster-log.ts';
 import type { MemberStep } from '../../core/member-step.ts';
 import type { Needs } from '../context.ts';
 import { liveEpoch } from '../epoch-mark.ts';
@@ -38,14 +38,14 @@ export function writeServiceWait(
  */
 export async function openForReads(
   context: Needs<'cluster' | 'config' | 'replicaState' | 'server'>,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): Promise<boolean> {
   const { server, cluster, config, replicaState } = context;
   const { executed } = await server.sql.content();
   const isDelayed = delayOf(cluster.state, config.member) > 0;
-  if (!isDelayed && !containsGtids(executed, parseGtidSet(primaryship.base))) return false;
-  if (cluster.state.phase !== 'open' || cluster.state.epoch !== primaryship.epoch) return false;
+  if (!isDelayed && !containsGtids(executed, parseGtidSet(primaryTerm.base))) return false;
+  if (cluster.state.phase !== 'open' || cluster.state.epoch !== primaryTerm.epoch) return false;
   await server.sql.allowReadOnlyClients();
-  replicaState.startServing({ epoch: primaryship.epoch, generation: server.generation });
+  replicaState.startServing({ epoch: primaryTerm.epoch, generation: server.generation });
   return true;
 }

@@ -1,7 +1,7 @@
 /** Decides what a replica offers to read clients while it lags, and during an election. */
 
 import { type GtidSet, isEmptyGtids } from '@radondb/api';
-import { delayOf, lastOpened, type Primaryship } from '../../core/cluster-log.ts';
+import { delayOf, lastOpened, type PrimaryTerm } from '../../core/cluster-log.ts';
 import { beyond } from '../../core/content.ts';
 import { PAUSE_LIMITS } from '../../core/pause.ts';
 import type { MemberContext, Needs } from '../context.ts';
@@ -76,11 +76,11 @@ export function keepReaders(context: MemberContext, epoch: number): void {
 export function verifyReaders(
   { replicaState }: Needs<'replicaState'>,
   content: GtidSet,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): void {
   const kept = replicaState.keptReaders;
-  if (kept?.epoch !== primaryship.epoch) return;
-  const isValid = isEmptyGtids(beyond(content, primaryship));
+  if (kept?.epoch !== primaryTerm.epoch) return;
+  const isValid = isEmptyGtids(beyond(content, primaryTerm));
   replicaState.keepReaders(isValid ? { ...kept, isVerified: true } : null);
 }
 

@@ -1,7 +1,7 @@
 /** Starts the mysqld of a replica, unless its files show that it needs a rewind or a clone. */
 
 import { codeOf, messageOf } from '@radondb/runtime';
-import type { Primaryship } from '../../core/cluster-log.ts';
+import type { PrimaryTerm } from '../../core/cluster-log.ts';
 import { planFollow } from '../../core/content.ts';
 import { mayRewind } from '../../core/site.ts';
 import type { MemberContext, Needs } from '../context.ts';
@@ -18,7 +18,7 @@ const STATUS_MS = 1_000;
 /** Returns false if it requested a rewind or a clone instead. */
 export async function startOrRequestRepair(
   context: MemberContext,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { server, file, supervisor, repair } = context;
@@ -33,7 +33,7 @@ export async function startOrRequestRepair(
   if (damage !== null) return requestForDamage(context, damage);
   try {
     const disk = await context.work.track('reading the binlog and relay logs', () => server.scan());
-    const tolerant = await tolerate(context, primaryship, { ...disk, executed: disk.binlog });
+    const tolerant = await tolerate(context, primaryTerm, { ...disk, executed: disk.binlog });
     const plan = planFollow({ kept: disk.binlog, relayed: disk.relayLog }, tolerant);
     if (plan.kind === 'reseed') {
       // Only a former primary that has not restarted can rewind. A replica has already committed.
@@ -46,7 +46,7 @@ export async function startOrRequestRepair(
   } catch (error) {
     const message = messageOf(error);
     if (isDamaged(error)) return requestForDamage(context, message);
-    if (codeOf(error) === 'MYSQLD_START' && (await mayTryClone(context, primaryship))) {
+    if (codeOf(error) === 'MYSQLD_START' && (await mayTryClone(context, primaryTerm))) {
       const why = `mysqld has not started for ${GIVE_UP_MS / 60_000} minutes (${firstLine(message)})`;
       repair.request('StartKeepsFailing', why, { error: message });
       return false;
@@ -64,7 +64,7 @@ export async function startOrRequestRepair(
  */
 async function mayTryClone(
   { clock, peers, supervisor }: Needs<'clock' | 'peers' | 'supervisor'>,
-  { primary }: Primaryship,
+  { primary }: PrimaryTerm,
 ): Promise<boolean> {
   const nowMs = clock.monotonicMs();
   if (supervisor.trackFailedStart(nowMs) < GIVE_UP_MS) return false;

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { peerNamed } from '../../cluster/peers-of.ts';
-import { currentPrimaryship, delayOf, type Primaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm, delayOf, type PrimaryTerm } from '../../core/cluster-log.ts';
 import { upstreamOf } from '../../core/site.ts';
 import { acknowledges } from '../../core/voter-change.ts';
 import { mysqlTlsPaths } from '../../mysqld/tls-paths.ts';
@@ -12,7 +12,7 @@ import { ownAccount, ownMemberSince } from './account.ts';
 
 export function sourceOf(
   context: Needs<'book' | 'cluster' | 'config' | 'credentials' | 'file'>,
-  { primary }: Pick<Primaryship, 'primary'>,
+  { primary }: Pick<PrimaryTerm, 'primary'>,
 ): ReplicationSource {
   const peer = peerNamed(context.config, primary);
   const { user, password } = ownAccount(context);
@@ -31,12 +31,12 @@ export function sourceOf(
 /** Where this member replicates and clones from, or null for a lead with no writer to follow. */
 export async function upstreamSource(
   context: Needs<'book' | 'cluster' | 'config' | 'credentials' | 'file' | 'otherSite'>,
-  primaryship: Primaryship,
+  primaryTerm: PrimaryTerm,
 ): Promise<ReplicationSource | null> {
   const { cluster, config, otherSite } = context;
-  if (primaryship.primary !== config.member) return sourceOf(context, primaryship);
+  if (primaryTerm.primary !== config.member) return sourceOf(context, primaryTerm);
   // The writer of a later epoch may be followed only after its promise (D3).
-  if (cluster.state.epoch !== primaryship.epoch) throw new Error('another epoch has begun');
+  if (cluster.state.epoch !== primaryTerm.epoch) throw new Error('another epoch has begun');
   const writer = upstreamOf(cluster.state);
   return writer === null ? null : ((await otherSite.link?.openTunnel(writer)) ?? null);
 }
@@ -46,7 +46,7 @@ export function hasStaleSourceAddress(
   context: Needs<'book' | 'cluster' | 'config' | 'replicaState'>,
 ): boolean {
   const { book, cluster, config, replicaState } = context;
-  const primary = currentPrimaryship(cluster.state)?.primary;
+  const primary = currentPrimaryTerm(cluster.state)?.primary;
   const peer = config.peers.find((p) => p.name === primary);
   if (book === undefined || peer === undefined || replicaState.following === null) return false;
   if (primary === config.member) return false;

@@ -11,7 +11,7 @@ import { CAPABILITIES, type RebuildReport } from '@radondb/api/agent-protocol';
 import { withWholeOutages } from '@radondb/api/status';
 import {
   type ClusterState,
-  currentPrimaryship,
+  currentPrimaryTerm,
   delayOf,
   isReader,
   readersOf,
@@ -170,7 +170,7 @@ export function describeMember(
   const { config, cluster, file, server, supervisor, primaryState, switchoverState, observed } =
     context;
   const { state } = cluster;
-  const current = currentPrimaryship(state);
+  const current = currentPrimaryTerm(state);
   const serving = supervisor.isPaused ? null : servingEpoch(context);
   const ddl = recentDdl(context);
   const shouldServe = current?.primary === config.member && !isLead(context);
@@ -321,7 +321,7 @@ function unsoundFindings({
 }: Needs<'cluster' | 'config' | 'file'>): readonly Finding[] {
   const kind = unsoundKindOf(file.record);
   if (kind === null) return [];
-  const isPrimary = currentPrimaryship(cluster.state)?.primary === config.member;
+  const isPrimary = currentPrimaryTerm(cluster.state)?.primary === config.member;
   const { voters } = cluster.state.config;
   const isNeeded =
     voters.length === 2 && voters.includes(config.member) && !isStandby(cluster.state);
@@ -342,7 +342,7 @@ function logReport(state: ClusterState): MemberReport['log'] {
   return {
     epoch: state.epoch,
     phase: state.phase,
-    primary: currentPrimaryship(state)?.primary ?? null,
+    primary: currentPrimaryTerm(state)?.primary ?? null,
     configVersion: state.config.version,
     voters: state.config.voters,
     w: state.config.w,

@@ -1,6 +1,6 @@
 /** Feeds core/write-gaps.ts on the primary, and writes each gap to the cluster log. */
 import type { MemberHealth } from '@radondb/api';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import { type Blocked, type Gap, MIN_GAP_MS, WriteGaps } from '../../core/write-gaps.ts';
 import type { MemberContext } from '../context.ts';
 import { liveEpoch } from '../epoch-mark.ts';
@@ -47,7 +47,7 @@ export class GapRecorder {
   #record(gaps: WriteGaps, gap: Gap): void {
     const { cluster, clock, config, log } = this.#context;
     // Before the first `open` is applied, this entry would open the epoch on an agent of 0.6.0.
-    const { epoch, barrier = null } = currentPrimaryship(cluster.state) ?? { epoch: 0 };
+    const { epoch, barrier = null } = currentPrimaryTerm(cluster.state) ?? { epoch: 0 };
     if (barrier === null) return;
     const [atMs, nowMs] = [clock.unixMs(), clock.monotonicMs()];
     this.#proposeAtMs = nowMs + PROPOSE_MS;

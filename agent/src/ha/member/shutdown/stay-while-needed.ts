@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, timeoutSignal } from '@radondb/runtime';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import { isStandby } from '../../core/site.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { otherVoters, reportsOf } from '../peer-reports.ts';
@@ -72,7 +72,7 @@ async function whyNeeded(context: MemberContext, signal: AbortSignal): Promise<s
     observed.hung ||
     (repair.isCloning && context.server.state !== 'up');
   if (cannotAcknowledge || cluster.state.phase === 'none' || isStandby(cluster.state)) return null;
-  const primary = currentPrimaryship(cluster.state)?.primary;
+  const primary = currentPrimaryTerm(cluster.state)?.primary;
   if (cluster.state.phase !== 'open' || primary === undefined) return 'no primary is available';
   if (primary === config.member) return STILL_PRIMARY;
   try {

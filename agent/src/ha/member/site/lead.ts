@@ -1,7 +1,7 @@
 /** What the lead of a standby does in place of a promotion. It is never made writable (D1). */
 
 import { formatGtidSet, parseGtidSet, unionGtids } from '@radondb/api';
-import type { Primaryship } from '../../core/cluster-log.ts';
+import type { PrimaryTerm } from '../../core/cluster-log.ts';
 import { upstreamOf } from '../../core/site.ts';
 import type { Needs } from '../context.ts';
 import { admitMembers } from '../replication/admit.ts';
@@ -17,7 +17,7 @@ export async function prepareLead(
   context: Needs<
     'cluster' | 'config' | 'credentials' | 'file' | 'primaryState' | 'replicaState' | 'server'
   >,
-  { epoch, base, writer }: Primaryship,
+  { epoch, base, writer }: PrimaryTerm,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { server, file, cluster, primaryState } = context;

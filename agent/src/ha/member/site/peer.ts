@@ -3,7 +3,7 @@
 import { formatGtidSet, parseGtidSet } from '@radondb/api';
 import type { SiteAnswer, SiteRequest, SiteStatus } from '@radondb/api/agent-protocol';
 import { chooseCloneDonor } from '../../core/clone.ts';
-import { currentPrimaryship, quorumOf } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm, quorumOf } from '../../core/cluster-log.ts';
 import { statusOf } from '../../core/site-status.ts';
 import type { Needs } from '../context.ts';
 import { reportsOf } from '../peer-reports.ts';
@@ -19,7 +19,7 @@ const MAX_WAIT_MS = 30_000;
 function ownStatus(context: Needs<'clock' | 'cluster' | 'config' | 'health'>): SiteStatus | null {
   const { cluster, config, health, clock } = context;
   if (!cluster.caughtUp || config.sites === undefined) return null;
-  const last = health?.of(currentPrimaryship(cluster.state)?.primary ?? '');
+  const last = health?.of(currentPrimaryTerm(cluster.state)?.primary ?? '');
   const isValid =
     last?.health.serving === cluster.state.epoch &&
     last.health.executed !== '' &&
@@ -69,7 +69,7 @@ async function donorForStandby(
   context: Needs<'cluster' | 'config' | 'peers'>,
 ): Promise<Pick<SiteAnswer, 'donor' | 'distrusted'>> {
   const { cluster, config } = context;
-  const current = currentPrimaryship(cluster.state);
+  const current = currentPrimaryTerm(cluster.state);
   // An older member would forward the tunnel to the primary.
   if (current === null || cluster.lacking('site-donor-v1').length > 0) return {};
   const replicas = cluster.state.config.voters.filter((it) => it !== current.primary);

@@ -1,5 +1,5 @@
 import type { SiteReport } from '@radondb/api/agent-protocol';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import { activeSiteOf, upstreamOf } from '../../core/site.ts';
 import type { SiteContext } from './state.ts';
 
@@ -18,7 +18,7 @@ export function siteField({ cluster, otherSite }: Pick<SiteContext, 'cluster' | 
       ...(site.migrates && { migrates: true }),
       active: activeSiteOf(state) ?? site.peer,
       term: site.term,
-      lead: follows ? (currentPrimaryship(state)?.primary ?? null) : null,
+      lead: follows ? (currentPrimaryTerm(state)?.primary ?? null) : null,
       token: site.token && (link?.sealToken(site.token) ?? null),
       loss: site.writer === null ? site.loss : null,
       diverged: site.diverged === null ? null : { gtids: site.diverged, evidence: folder },

@@ -2,7 +2,7 @@
 
 import type { WriteSession } from '@radondb/mysql/accounts';
 import { timeoutSignal } from '@radondb/runtime';
-import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm } from '../../core/cluster-log.ts';
 import { isSameWriter, writerOf } from '../../core/site-status.ts';
 import { ensureLinkAccount, withoutSuperReadOnly } from '../../mysqld/accounts/site-accounts.ts';
 import { linkUser, type TunnelEnd, type TunnelTarget, type WriterId } from '../../site-ports.ts';
@@ -40,7 +40,7 @@ export class TunnelEnds {
       kind: 'refuse',
       why: `this site has no primary in epoch ${writer.epoch} of term ${writer.term}`,
     } as const;
-    const primary = currentPrimaryship(cluster.state)?.primary;
+    const primary = currentPrimaryTerm(cluster.state)?.primary;
     if (primary === undefined || !this.#isCurrent(writer)) return refusal;
     if (primary !== config.member) return { kind: 'forward', member: primary };
     // A mysqld that was restarted has committed its unacknowledged tail (fact 4).
@@ -53,7 +53,7 @@ export class TunnelEnds {
     if (!this.#isCurrent(writer) || !isPrepared()) return refusal;
     this.#open ??= { writer, ended: new AbortController() };
     return {
-      kind: 'gate',
+      kind: 'writer',
       signal: this.#open.ended.signal,
       waitsFor: () => primaryState.waitsFor,
       unacknowledgedBefore: () => primaryState.prepared?.unacknowledgedBefore ?? 0,

@@ -23,7 +23,7 @@ import {
   rankOf,
 } from '@radondb/api/agent-protocol';
 import { everyOne } from '@radondb/runtime';
-import { currentPrimaryship, type RevokeEntry } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm, type RevokeEntry } from '../../core/cluster-log.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { rotateBinlog } from '../election/promote.ts';
 import { otherVoters, reportsOf } from '../peer-reports.ts';
@@ -422,7 +422,7 @@ export function answerSwitchover(
   took: Stopwatch,
 ): SwitchoverAnswer {
   const { epoch } = cluster.state;
-  const primary = currentPrimaryship(cluster.state)?.primary ?? '';
+  const primary = currentPrimaryTerm(cluster.state)?.primary ?? '';
   if (primary !== to)
     throw new SwitchoverRefusedError(
       `${to} was not ready to take over in time: ${primary} is the primary (epoch ${epoch}); nothing is lost, and you can try again`,

@@ -2,7 +2,7 @@
  * Each member has its own replication account, so that the primary can lock out one that was
  * removed while unreachable, or was replaced but still runs (X14).
  */
-import { FIRST_READER_ID, MOST_READERS, MOST_VOTERS } from '@radondb/api';
+import { FIRST_READER_ID, MAX_READERS, MAX_VOTERS } from '@radondb/api';
 import { NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import type { ReplicaAccount } from '../../ports.ts';
@@ -11,7 +11,7 @@ import { UnsafeServerError } from '../errors.ts';
 const numbers = (first: number, count: number): readonly number[] =>
   Array.from({ length: count }, (_, i) => first + i);
 /** The raft IDs of all possible members, plus one for the replacement of a voter. */
-const RAFT_IDS = [...numbers(1, MOST_VOTERS + 1), ...numbers(FIRST_READER_ID, MOST_READERS)];
+const RAFT_IDS = [...numbers(1, MAX_VOTERS + 1), ...numbers(FIRST_READER_ID, MAX_READERS)];
 const MAX_POLLS = 200;
 const POLL_MS = 5;
 /** A login takes a few milliseconds. */

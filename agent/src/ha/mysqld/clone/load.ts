@@ -20,7 +20,7 @@ const LOAD_ARGS = ['--innodb-flush-log-at-trx-commit=0'];
 /** The server recovers from a crash at its start, and flushes its buffer pool at its end. */
 const PATIENCE_MS = 3_600_000;
 /** The folder may be damaged, or of another series. One failure can also be a busy port. */
-const MOST_FAILED_STARTS = 3;
+const MAX_FAILED_STARTS = 3;
 
 type LoadContext = ServerContext & { readonly log: Logger };
 
@@ -57,7 +57,7 @@ export async function loadData(loader: Loader, context: LoadContext): Promise<vo
     signal.throwIfAborted();
     if (state === null || !(error instanceof MysqldStartError)) throw error;
     const failedStarts = (state.failedStarts ?? 0) + 1;
-    if (failedStarts < MOST_FAILED_STARTS) await writeJsonDurably(file, { ...state, failedStarts });
+    if (failedStarts < MAX_FAILED_STARTS) await writeJsonDurably(file, { ...state, failedStarts });
     else {
       log.warn({ folder }, 'discarding the unfinished copy, because mysqld does not start on it');
       await removeDurably(file);

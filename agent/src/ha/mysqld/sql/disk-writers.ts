@@ -9,7 +9,7 @@ import type { EndedSession } from '../../ports.ts';
 import { IS_NO_READ } from './binlog-activity.ts';
 
 const NO_SUCH_THREAD = 1094;
-const MOST_SESSIONS = 32;
+const MAX_SESSIONS = 32;
 const TEXT_LENGTH = 200;
 
 export const IS_CLIENT = `(NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker')
@@ -26,7 +26,7 @@ const SESSIONS = `SELECT THREAD_ID AS thread, PROCESSLIST_ID AS id, THREAD_OS_ID
     FROM information_schema.INNODB_SESSION_TEMP_TABLESPACES GROUP BY ID HAVING bytes > 16000000) spaces ON ID = PROCESSLIST_ID
   WHERE ${IS_CLIENT} AND (PROCESSLIST_COMMAND <> 'Sleep' OR bytes > 0 OR NAME LIKE '%event_worker')
     AND (bytes > 0 OR COALESCE(PROCESSLIST_STATE, '') NOT REGEXP '^(Waiting for .* lock|User lock)$')
-  ORDER BY temporary_bytes DESC, PROCESSLIST_TIME DESC LIMIT ${MOST_SESSIONS}`;
+  ORDER BY temporary_bytes DESC, PROCESSLIST_TIME DESC LIMIT ${MAX_SESSIONS}`;
 
 /** These threads write the sort files of an index build. mysqld does not tell for which session. */
 const DDL_THREADS = `SELECT THREAD_OS_ID AS os_id FROM performance_schema.threads

@@ -4,7 +4,7 @@ import {
   type CompleteMysqlCluster,
   claimName,
   credentialsSecretName,
-  MOST_VOTERS,
+  MAX_VOTERS,
   memberNames,
   type Separation,
 } from '@radondb/api';
@@ -24,7 +24,7 @@ export function voterClaims({
   cluster,
   objects,
 }: Pick<Observation, 'cluster' | 'objects'>): readonly KubeObject[] {
-  return memberNames(cluster.metadata.name, MOST_VOTERS)
+  return memberNames(cluster.metadata.name, MAX_VOTERS)
     .flatMap((member) => objects.get(objectKey('PersistentVolumeClaim', claimName(member))) ?? [])
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 }

@@ -24,7 +24,7 @@ export interface PodFacts {
   readonly downSidecar?: string;
   /** The node cannot get the image of one of its containers. */
   readonly lacksImage?: boolean;
-  /** Set by `gateRestarts`. The rollout restarts exactly the pods that have it. */
+  /** Set by `scheduleRestarts`. The rollout restarts exactly the pods that have it. */
   readonly restart?: Restart | undefined;
 }
 

@@ -9,12 +9,12 @@ import type { Observation } from '../observation.ts';
 import type { PersistedState } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { tlsStateOf } from '../tls/state.ts';
-import type { MaintenanceGate } from './window-state.ts';
+import type { WindowState } from './window-state.ts';
 
 /** Certificates are renewed four months early. Only an old agent needs a restart for them. */
 const CERTIFICATES_WAIT_MS = 30 * 24 * 3_600_000;
 
-export interface GatedRestarts {
+export interface ScheduledRestarts {
   /** For the rollout: each pod with the restart that may happen now, if any. */
   readonly pods: readonly PodFacts[];
   /** Members that need a restart to which the window applies, whether or not it is open. */
@@ -24,19 +24,19 @@ export interface GatedRestarts {
   readonly secrets: ClusterModel['secrets'];
 }
 
-export function gateRestarts(input: {
+export function scheduleRestarts(input: {
   readonly observation: Observation;
-  readonly gate: MaintenanceGate;
+  readonly windowState: WindowState;
   readonly persisted: PersistedState;
   readonly model: ClusterModel;
   readonly pods: readonly PodFacts[];
   readonly restartsOf: (pod: PodFacts) => readonly Restart[];
-}): GatedRestarts {
-  const { observation, gate, persisted, model, pods, restartsOf } = input;
+}): ScheduledRestarts {
+  const { observation, windowState, persisted, model, pods, restartsOf } = input;
   const needsWindow = (pod: PodFacts): boolean => restartsOf(pod).some((it) => it.waitsForWindow);
   const outdated = model.running === 0 ? [] : pods.filter(needsWindow);
   const isNew = persisted.bootstrap || persisted.isRestoring === true;
-  const mustWait = !gate.isOpen && !isNew && !isUrgent(observation, model.secrets);
+  const mustWait = !windowState.isOpen && !isNew && !isUrgent(observation, model.secrets);
   const canWait = (pod: PodFacts): boolean =>
     !needsRepair(observation, pod) && !awaitsRolloutRestart(observation, pod.name);
   const deferred = mustWait ? outdated.filter(canWait) : [];

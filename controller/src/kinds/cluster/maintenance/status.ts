@@ -6,12 +6,12 @@ import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import type { MaintenanceGate } from './window-state.ts';
-import type { GatedRestarts } from './restarts.ts';
+import type { ScheduledRestarts } from './restarts.ts';
+import type { WindowState } from './window-state.ts';
 
 export interface MaintenanceWork {
-  readonly gate: MaintenanceGate;
-  readonly restarts: GatedRestarts;
+  readonly windowState: WindowState;
+  readonly restarts: ScheduledRestarts;
   /** Other unfinished changes that need the window, such as `switchover to demo-0`. */
   readonly others: readonly string[];
 }
@@ -27,20 +27,20 @@ function restartOf(members: readonly string[]): readonly string[] {
 
 export function maintenanceStatus(observation: Observation, work: MaintenanceWork): FeaturePlan {
   const { maintenance: before } = storedStatus(observation);
-  const { gate, restarts, others } = work;
-  if (gate.window === null) return {};
+  const { windowState, restarts, others } = work;
+  if (windowState.window === null) return {};
   const pending = pendingOf(work);
-  const windowStart = timeOf(gate.window.startMs);
+  const windowStart = timeOf(windowState.window.startMs);
   const maintenance: MaintenanceStatus = {
     windowStart,
-    windowEnd: timeOf(gate.window.endMs),
+    windowEnd: timeOf(windowState.window.endMs),
     ...(pending.length > 0 && {
       pending: [...pending],
       pendingSince: before?.pendingSince ?? observation.now,
     }),
     ...secretsInUse(restarts, before),
   };
-  const waiting = gate.isOpen ? [] : [...restartOf(restarts.deferred), ...others];
+  const waiting = windowState.isOpen ? [] : [...restartOf(restarts.deferred), ...others];
   const condition =
     waiting.length > 0 ? waitingFor(observation, waiting, windowStart) : notWaiting(pending);
   const isRolloutIdle = restarts.deferred.length === restarts.outdated.length;
@@ -54,12 +54,12 @@ export function maintenanceStatus(observation: Observation, work: MaintenanceWor
   return {
     fields: { maintenance },
     conditions: [condition, ...(isDeferred ? ofRestarts : [])],
-    events: eventsOf(observation, condition, gate),
+    events: eventsOf(observation, condition, windowState),
   };
 }
 
 function secretsInUse(
-  { outdated, secrets }: GatedRestarts,
+  { outdated, secrets }: ScheduledRestarts,
   before: MaintenanceStatus | undefined,
 ): MaintenanceStatus {
   const kept = outdated.length > 0 ? before : undefined;
@@ -87,7 +87,7 @@ function notWaiting(pending: readonly string[]): ConditionDraft {
 function eventsOf(
   observation: Observation,
   { type, reason, message }: ConditionDraft,
-  gate: MaintenanceGate,
+  windowState: WindowState,
 ): readonly PlannedEvent[] {
   const before = storedReason(observation, type);
   if (before === reason) return [];
@@ -95,9 +95,9 @@ function eventsOf(
   if (reason === R.waitingForWindow)
     return [{ ...event, reason: EVENT_REASONS.maintenanceDeferred, note: message }];
   if (reason !== R.maintenanceRunning || before !== R.waitingForWindow) return [];
-  const cause = gate.isOverridden
+  const cause = windowState.isOverridden
     ? 'Maintenance was requested.'
-    : gate.isOpen
+    : windowState.isOpen
       ? 'The maintenance window is open.'
       : 'A requested restart, a repair, a new password or old certificates cannot wait.';
   return [{ ...event, reason: EVENT_REASONS.maintenanceStarted, note: `${cause} ${message}` }];

@@ -8,7 +8,7 @@ import {
 import { isRequested } from '../facts/requests.ts';
 import type { Observation } from '../observation.ts';
 
-export interface MaintenanceGate {
+export interface WindowState {
   /** There is no `spec.maintenance`, its window is open, or the user has overridden it. */
   readonly isOpen: boolean;
   /** `radondb maintenance run` is in effect. */
@@ -17,10 +17,10 @@ export interface MaintenanceGate {
   readonly window: MaintenanceWindow | null;
 }
 
-export function maintenanceGate(
+export function evaluateWindow(
   observation: Observation,
   { maintenance }: Pick<CompleteMysqlCluster['spec'], 'maintenance'>,
-): MaintenanceGate {
+): WindowState {
   const isOverridden = isRequested(observation, 'maintenance');
   if (maintenance === undefined) return { isOpen: true, isOverridden, window: null };
   const window = windowAt(maintenance, observation.nowMs);

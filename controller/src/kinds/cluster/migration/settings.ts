@@ -15,7 +15,7 @@ import { contentDigest } from '../../../content-digest.ts';
 import type { Observation } from '../observation.ts';
 
 /** MySQL truncates a longer replication password. */
-const MOST_PASSWORD_BYTES = 32;
+const MAX_PASSWORD_BYTES = 32;
 
 /**
  * The user's Secret is not in the cache, so it is read at each reconcile while the spec names it.
@@ -62,9 +62,9 @@ export function migrationSettings(
   const missing = keys.filter((_, index) => values[index] === '');
   if (missing.length > 0) return invalid(`lacks ${missing.join(' and ')}`);
   const [user = '', password = '', ca] = values;
-  if (Buffer.byteLength(password) > MOST_PASSWORD_BYTES)
+  if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES)
     return invalid(
-      `has a password of more than ${MOST_PASSWORD_BYTES} bytes, which MySQL replication cannot use: give the account a shorter one`,
+      `has a password of more than ${MAX_PASSWORD_BYTES} bytes, which MySQL replication cannot use: give the account a shorter one`,
     );
   if (ca !== undefined && !ca.includes('-----BEGIN CERTIFICATE-----'))
     return invalid('has no PEM certificate in ca.crt');

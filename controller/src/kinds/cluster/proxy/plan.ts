@@ -12,7 +12,7 @@ import { objectKey } from '@radondb/kube/clusters';
 import { PODS } from '@radondb/kube/resources';
 import type { Action } from '../actions.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { maintenanceGate } from '../maintenance/window-state.ts';
+import { evaluateWindow } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
 import type { DesiredObject } from '../resources/model.ts';
@@ -88,7 +88,7 @@ function planWorkload(
   const { deployment } = observation.proxy ?? {};
   if (deployment === undefined || typeof deployment === 'string') return [];
   // A new operator would otherwise close all sessions outside the maintenance window.
-  const keepsImage = readyProxies(observation) > 0 && !maintenanceGate(observation, spec).isOpen;
+  const keepsImage = readyProxies(observation) > 0 && !evaluateWindow(observation, spec).isOpen;
   const model: ProxyModel = {
     ...identityOf(observation),
     routing: spec.routing,

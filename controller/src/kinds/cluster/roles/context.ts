@@ -1,6 +1,6 @@
 import type { CompleteMysqlCluster } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status';
-import type { MaintenanceGate } from '../maintenance/window-state.ts';
+import type { WindowState } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import type { RolloutStep } from '../rollout/next-step.ts';
 import type { Roles } from './select.ts';
@@ -10,7 +10,7 @@ export interface PlacementContext {
   readonly cluster: CompleteMysqlCluster;
   readonly roles: Roles;
   readonly view: ClusterView;
-  readonly gate: MaintenanceGate;
+  readonly windowState: WindowState;
   readonly rollout: RolloutStep;
   /** Members that are about to be restarted or replaced. */
   readonly leaving: readonly string[];

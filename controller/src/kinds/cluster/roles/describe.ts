@@ -29,7 +29,7 @@ export function describePlacement(
 }
 
 function verdictOf(context: PlacementContext, placement: Placement | null): Verdict {
-  const { view, roles, gate, observation } = context;
+  const { view, roles, windowState, observation } = context;
   if (placement === null)
     return { status: 'Unknown', reason: R.noPrimary, message: 'The cluster has no primary.' };
   const primary = view.log?.primary ?? '';
@@ -69,7 +69,7 @@ function verdictOf(context: PlacementContext, placement: Placement | null): Verd
       );
     case 'switch-back': {
       const moves = `The primary moves from ${primary} to ${placement.candidate.member}`;
-      if (observation.nowMs >= placement.dueMs && !gate.isOpen)
+      if (observation.nowMs >= placement.dueMs && !windowState.isOpen)
         return no(R.waitingForWindow, `${moves} in the next maintenance window.`);
       const due = new Date(placement.dueMs).toISOString();
       return no(R.switchBackPending, `${moves} if that stays healthy until ${due}.`);

@@ -2,7 +2,7 @@
  * The zones of the members. Since 1.35, Kubernetes copies the node's label to the pod. Otherwise
  * the node is read.
  */
-import { MOST_VOTERS, memberNames, memo, recordOf } from '@radondb/api';
+import { MAX_VOTERS, memberNames, memo, recordOf } from '@radondb/api';
 import type { KubeReader } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { NODES } from '@radondb/kube/resources';
@@ -31,7 +31,7 @@ export async function observeZones(
   const isNeeded = selectors.some((it) => recordOf(it)['zones'] !== undefined);
   const retryMs = isNeeded ? KEEP_MS.needed : KEEP_MS.missing;
   const zones = new Map<string, string>();
-  for (const member of memberNames(cluster, MOST_VOTERS)) {
+  for (const member of memberNames(cluster, MAX_VOTERS)) {
     const pod = objects.get(objectKey('Pod', member));
     const { nodeName } = recordOf(pod?.['spec']);
     const canRead = client !== undefined && typeof nodeName === 'string';

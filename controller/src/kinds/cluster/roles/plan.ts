@@ -85,23 +85,24 @@ function canTakeOver(context: PlacementContext, name: string, primary: string): 
 }
 
 function movesOf(context: PlacementContext, placement: Placement | null): PlacementPlan {
-  const { observation, view, gate, rollout, roles } = context;
+  const { observation, view, windowState, rollout, roles } = context;
   const from = view.log?.primary ?? '';
   const move = (to: string, why: string): readonly Action[] =>
     isOtherwiseMoving(context) ? [] : [{ do: 'switchover', from, goal: { to, why } }];
   if (placement?.is === 'hand-over')
     return { actions: move(placement.to, `${from} is non-promotable`), pending: [] };
-  if (placement?.is === 'preferred-unavailable' && gate.isOverridden) {
+  if (placement?.is === 'preferred-unavailable' && windowState.isOverridden) {
     // The override has just restarted it, and must not end while it catches up.
     const late = roles.election.preferred.filter((name) => isCatchingUp(view, name));
     return { pending: late.slice(0, 1).map((name) => `switchover to ${name}`) };
   }
   const isDue =
-    placement?.is === 'switch-back' && (gate.isOverridden || observation.nowMs >= placement.dueMs);
+    placement?.is === 'switch-back' &&
+    (windowState.isOverridden || observation.nowMs >= placement.dueMs);
   if (!isDue) return { pending: [] };
   const to = placement.candidate.member;
   const isWarm = coldTargets(view, { to, limitMs: WARM_LIMIT_MS }).length === 0;
-  const mayStart = gate.isOpen && rollout.kind === 'done' && isWarm;
+  const mayStart = windowState.isOpen && rollout.kind === 'done' && isWarm;
   return {
     actions: mayStart ? move(to, `${to} is preferred and healthy`) : [],
     pending: [`switchover to ${to}`],

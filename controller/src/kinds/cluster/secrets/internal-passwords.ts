@@ -13,7 +13,7 @@ import { contentDigest } from '../../../content-digest.ts';
 import { nonTerminatingNames, type Observation } from '../observation.ts';
 
 /** MySQL's limit for the password of a replica. */
-const MOST_BYTES = 32;
+const MAX_BYTES = 32;
 
 /** The value of `PASSWORDS_ANNOTATION`: the passwords that the members were started with. */
 export function passwordsRevision(observation: Observation): string {
@@ -35,7 +35,7 @@ export function checkPasswords(
     ? `is missing, and held the passwords of the data in ${claims.join(', ')}: restore it with its labels`
     : isUsable
       ? 'has changed, and a member that restarts may be locked out: restore the previous values'
-      : `needs the keys agent and replication, the latter with at most ${MOST_BYTES} bytes: restore the previous values`;
+      : `needs the keys agent and replication, the latter with at most ${MAX_BYTES} bytes: restore the previous values`;
   return [
     {
       field: `Secret ${internalSecretName(observation.cluster.metadata.name)}`,
@@ -69,7 +69,7 @@ function readPasswords(observation: Observation) {
   const recorded = map?.metadata.annotations?.[PASSWORDS_ANNOTATION];
   return {
     exists: texts !== null,
-    isUsable: agent !== '' && replication !== '' && Buffer.byteLength(replication) <= MOST_BYTES,
+    isUsable: agent !== '' && replication !== '' && Buffer.byteLength(replication) <= MAX_BYTES,
     current: `${uid}/${contentDigest([uid, agent, replication])}`,
     // A copied ConfigMap describes the members of the original.
     recorded: recorded?.startsWith(`${uid}/`) ? recorded : undefined,

@@ -4,9 +4,9 @@ import type { ClusterView } from '@radondb/api/status';
 import { planAutoscale } from '../autoscale/plan.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import { combine, type FeaturePlan } from '../feature.ts';
-import type { MaintenanceGate } from '../maintenance/window-state.ts';
-import type { GatedRestarts } from '../maintenance/restarts.ts';
+import type { ScheduledRestarts } from '../maintenance/restarts.ts';
 import { maintenanceStatus, pendingOf } from '../maintenance/status.ts';
+import type { WindowState } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import { planPlacement } from '../roles/plan.ts';
 import type { Roles } from '../roles/select.ts';
@@ -21,19 +21,19 @@ export function planAutomatic(input: {
   readonly observation: Observation;
   readonly cluster: CompleteMysqlCluster;
   readonly view: ClusterView;
-  readonly gate: MaintenanceGate;
+  readonly windowState: WindowState;
   readonly roles: Roles | undefined;
-  readonly restarts: GatedRestarts;
+  readonly restarts: ScheduledRestarts;
   readonly rollout: RolloutStep;
   /** Members that are about to be restarted or replaced. The primary is not moved to them. */
   readonly leaving: readonly string[];
   /** Other unfinished changes that need the window, such as `upgrade to 9.7`. */
   readonly pending: readonly string[];
 }): AutomaticPlan {
-  const { observation, gate, roles, restarts, rollout } = input;
+  const { observation, windowState, roles, restarts, rollout } = input;
   const placement = roles === undefined ? { pending: [] } : planPlacement({ ...input, roles });
   const isRestarting = rollout.kind === 'wait' ? rollout.isHeld !== true : rollout.kind !== 'done';
-  const work = { gate, restarts, others: [...input.pending, ...placement.pending] };
+  const work = { windowState, restarts, others: [...input.pending, ...placement.pending] };
   const autoscale = planAutoscale({ ...input, pods: restarts.pods, isRestarting });
   const plan = combine([maintenanceStatus(observation, work), placement, autoscale]);
   return { ...plan, pending: pendingOf(work) };

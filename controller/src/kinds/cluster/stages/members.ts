@@ -5,7 +5,7 @@ import { planHeld } from '../copy/held.ts';
 import { type PodFacts, podFacts } from '../facts/pods.ts';
 import { lacksSettings, type Revisions } from '../facts/revisions.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { maintenanceGate } from '../maintenance/window-state.ts';
+import { evaluateWindow } from '../maintenance/window-state.ts';
 import { planFences } from '../membership/fences.ts';
 import { planVoters } from '../membership/voters.ts';
 import { planObjects } from '../objects/plan.ts';
@@ -59,8 +59,11 @@ export function planMembers(spec: ResolvedSpec, tls: TlsPlan): MembersPlan {
   if (secrets.digests === null)
     return { ...unchanged(observation), actions: secrets.actions, pods };
 
-  const [gate, view] = [maintenanceGate(observation, cluster.spec), viewOf(observation, persisted)];
-  const active = { observation, cluster, persisted, upgrade, view, pods, gate };
+  const [windowState, view] = [
+    evaluateWindow(observation, cluster.spec),
+    viewOf(observation, persisted),
+  ];
+  const active = { observation, cluster, persisted, upgrade, view, pods, windowState };
   const declared = modelOf({ ...active, secrets: secrets.digests, operator: observation.operator });
   const { model, roles, fit, ddl, snapshots } = completeModel(active, {
     ...declared,
@@ -70,11 +73,11 @@ export function planMembers(spec: ResolvedSpec, tls: TlsPlan): MembersPlan {
   const stop = planHibernation(observation, cluster, pods, objects.actions, ddl);
 
   const revisions: Revisions = clusterConfig(model);
-  const { gated, due, step } = planRestarts(active, { model, objects, revisions }, tls);
+  const { scheduled, due, step } = planRestarts(active, { model, objects, revisions }, tls);
   const rollout = stop.wait ?? step;
   // A pod that waits for the maintenance window still gets settings, and readers come and go.
   const stays = (pod: PodFacts): boolean =>
-    isCurrent(pod, objects) || gated.deferred.includes(pod.name);
+    isCurrent(pod, objects) || scheduled.deferred.includes(pod.name);
   const unset = pods
     .filter((pod) => stays(pod) && !pod.isTerminating)
     .map(({ name }) => name)
@@ -84,12 +87,12 @@ export function planMembers(spec: ResolvedSpec, tls: TlsPlan): MembersPlan {
     upgrade.status?.members === undefined &&
     pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
 
-  const storage = planStorage({ ...active, model, fit, rollout, isWindowOpen: gate.isOpen });
+  const storage = planStorage({ ...active, model, fit, rollout, isWindowOpen: windowState.isOpen });
   const upgrading = effectsOf(upgrade);
   const automatic = planAutomatic({
     ...active,
     roles,
-    restarts: gated,
+    restarts: scheduled,
     rollout,
     leaving: [...due.map(({ name }) => name), ...storage.leaving, ...upgrading.notPromotable],
     pending: [...storage.pending, ...upgrading.pending, ...update.pending],

@@ -4,7 +4,7 @@ import { haSettingsIn } from '@radondb/api/agent-protocol';
 import type { ClusterView } from '@radondb/api/status';
 import { autoscaleSettings } from '../autoscale/plan.ts';
 import type { PodFacts } from '../facts/pods.ts';
-import type { MaintenanceGate } from '../maintenance/window-state.ts';
+import type { WindowState } from '../maintenance/window-state.ts';
 import { lacksReadsLabel } from '../objects/read-fallback.ts';
 import type { Observation } from '../observation.ts';
 import { mayLoadHashing, namesOf, type PersistedState } from '../persisted-state.ts';
@@ -24,7 +24,7 @@ export interface ActiveCluster {
   readonly upgrade: UpgradePlan;
   readonly view: ClusterView;
   readonly pods: readonly PodFacts[];
-  readonly gate: MaintenanceGate;
+  readonly windowState: WindowState;
 }
 
 export function completeModel(active: ActiveCluster, declared: ClusterModel) {

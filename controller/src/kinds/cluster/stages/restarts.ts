@@ -2,8 +2,8 @@ import { type Action, EVENT_REASONS } from '../actions.ts';
 import { restoringPods } from '../copy/restoring-pods.ts';
 import type { PodFacts } from '../facts/pods.ts';
 import type { Revisions } from '../facts/revisions.ts';
-import type { GatedRestarts } from '../maintenance/restarts.ts';
-import { gateRestarts } from '../maintenance/restarts.ts';
+import type { ScheduledRestarts } from '../maintenance/restarts.ts';
+import { scheduleRestarts } from '../maintenance/restarts.ts';
 import type { ObjectsPlan } from '../objects/plan.ts';
 import type { Observation } from '../observation.ts';
 import { namesOf } from '../persisted-state.ts';
@@ -29,11 +29,11 @@ export function planRestarts(
   },
   tls: TlsPlan,
 ): {
-  readonly gated: GatedRestarts;
+  readonly scheduled: ScheduledRestarts;
   readonly due: readonly PodFacts[];
   readonly step: RolloutStep;
 } {
-  const { observation, cluster, persisted, upgrade, view, gate } = active;
+  const { observation, cluster, persisted, upgrade, view, windowState } = active;
   const causes = {
     ...wanted,
     oldCertificates: tls.outdated,
@@ -43,20 +43,20 @@ export function planRestarts(
     autoUpdates: cluster.spec.maintenance?.autoUpdate === true && upgrade.status === undefined,
   };
   const ignoresWindow = effectsOf(upgrade).ignoresWindow || persisted.separation?.step;
-  const gated = gateRestarts({
+  const scheduled = scheduleRestarts({
     ...active,
-    gate: ignoresWindow ? { ...gate, isOpen: true } : gate,
+    windowState: ignoresWindow ? { ...windowState, isOpen: true } : windowState,
     model: wanted.model,
     restartsOf: (pod) => restartsOf(pod, observation, causes),
   });
   // An update of the agents counts as a step of the upgrade, not as a pending restart.
-  const due = gated.pods.filter(({ restart }) => restart && restart !== AGENT_UPDATE);
-  const first = planGuardedRollout({ ...active, ...wanted, pods: gated.pods }, upgrade);
+  const due = scheduled.pods.filter(({ restart }) => restart && restart !== AGENT_UPDATE);
+  const first = planGuardedRollout({ ...active, ...wanted, pods: scheduled.pods }, upgrade);
   const next = wanted.model.ha.waitForDDL ? afterDdl(first, view) : first;
   // The budget of a held upgrade would block its own restarts, and no eviction competes with them.
   const allowed = upgrade.forbidsEvictions ? next : withinBudget(observation, next, due);
   return {
-    gated,
+    scheduled,
     due,
     step: unlessAtRisk(observation, persisted, afterFlush(observation, allowed)),
   };

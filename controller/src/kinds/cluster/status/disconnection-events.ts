@@ -10,7 +10,7 @@ import type { Observation } from '../observation.ts';
 /** Older entries are left out, so that a controller that has restarted repeats few of them. */
 const MAX_AGE_MS = 300_000;
 /** A note may have 1,024 bytes. */
-const MOST_DETAILS = 3;
+const MAX_DETAILS = 3;
 
 export class DisconnectionEvents {
   /** By cluster and member: the newest entry that has its event. */
@@ -46,6 +46,6 @@ export class DisconnectionEvents {
 }
 
 function detailsOf(entries: readonly Disconnection[]): string {
-  const details = entries.flatMap(({ detail }) => detail ?? []).slice(0, MOST_DETAILS);
+  const details = entries.flatMap(({ detail }) => detail ?? []).slice(0, MAX_DETAILS);
   return details.map((detail) => `; ${detail}`).join('');
 }

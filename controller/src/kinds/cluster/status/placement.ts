@@ -7,13 +7,13 @@ import { CONTROLLER_REASONS } from '../facts/reasons.ts';
 import type { Observation } from '../observation.ts';
 
 /** Fewer voters never survive the loss of one, which `Redundant` already says. */
-const LEAST_VOTERS = 3;
+const MIN_VOTERS = 3;
 
 export function placementConditions(
   { objects, operator, zones }: Pick<Observation, 'objects' | 'operator' | 'zones'>,
   voters: readonly string[],
 ): readonly ConditionDraft[] {
-  if (voters.length < LEAST_VOTERS || operator.isSingleMachine === true) return [];
+  if (voters.length < MIN_VOTERS || operator.isSingleMachine === true) return [];
   const nodeOf = (voter: string): unknown =>
     recordOf(objects.get(objectKey('Pod', voter))?.['spec'])['nodeName'];
   return [

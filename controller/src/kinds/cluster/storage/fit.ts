@@ -12,7 +12,7 @@ const CLONE_RESERVE_BYTES = 256 * MIB;
  * How full the new volume may be. The rest is for binary logs. The gap between the two limits keeps
  * a replacement from repeatedly starting and stopping.
  */
-const MOST_FULL = { toStart: 0.8, toContinue: 0.9 } as const;
+const MAX_FULL = { toStart: 0.8, toContinue: 0.9 } as const;
 
 export interface Fit {
   /** The size in the claim templates. It shrinks only while a replacement is in progress. */
@@ -25,7 +25,7 @@ export interface Fit {
 
 /** The size of a volume that this much data can be cloned to, in whole GiB. */
 export function roomFor(dataBytes: number): number {
-  return Math.ceil((dataBytes + CLONE_RESERVE_BYTES) / MOST_FULL.toStart / GIB) * GIB;
+  return Math.ceil((dataBytes + CLONE_RESERVE_BYTES) / MAX_FULL.toStart / GIB) * GIB;
 }
 
 export function judgeFit(
@@ -39,7 +39,7 @@ export function judgeFit(
   const isReplacing = replacementOf(observation, replicas)?.phase === 'Replacing';
   const dataBytes = openPrimary(observation)?.volume?.dataBytes ?? null;
   const neededBytes = (dataBytes ?? 0) + CLONE_RESERVE_BYTES;
-  if (neededBytes <= bytesOf(target) * (isReplacing ? MOST_FULL.toContinue : MOST_FULL.toStart))
+  if (neededBytes <= bytesOf(target) * (isReplacing ? MAX_FULL.toContinue : MAX_FULL.toStart))
     return { claimSize: isReplacing ? target : usual, dataBytes, refusal: null };
   const message = `The volumes are not replaced, because the data would not fit into ${target}. Set spec.storage.size to ${sizeText(roomFor(dataBytes ?? 0))} or more, or delete data.`;
   const refusal = { reason: R.doesNotFit, message, stalls: true };

@@ -6,7 +6,7 @@
  * again, so the cluster always has as many complete voters as the spec asks for. Only the phase is
  * stored; everything else follows from the claims and the cluster log.
  */
-import { MOST_VOTERS, memberName, memberNames } from '@radondb/api';
+import { MAX_VOTERS, memberName, memberNames } from '@radondb/api';
 import type { VolumeReplacement } from '@radondb/api/v1';
 import type { Action } from '../actions.ts';
 import { discard } from './discard.ts';
@@ -83,8 +83,8 @@ function start(
   const { observation, spec, refusal } = input;
   const obstacle = input.dataRisk ?? input.obstacle;
   if (refusal !== null) return { record: before, notice: refusal };
-  if (needsTemporary && spec.replicas >= MOST_VOTERS) {
-    const message = `The volumes are not replaced, because that needs one more voter and ${MOST_VOTERS} is the limit. Lower spec.replicas for the duration of the change.`;
+  if (needsTemporary && spec.replicas >= MAX_VOTERS) {
+    const message = `The volumes are not replaced, because that needs one more voter and ${MAX_VOTERS} is the limit. Lower spec.replicas for the duration of the change.`;
     return { record: before, notice: { reason: R.tooManyVoters, message, stalls: true } };
   }
   if (!input.isWindowOpen) return waiting(before, WINDOW);

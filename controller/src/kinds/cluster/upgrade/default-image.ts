@@ -1,4 +1,4 @@
-import { DEFAULT_MYSQL_IMAGES, isSameImage, MOST_VOTERS, memberNames } from '@radondb/api';
+import { DEFAULT_MYSQL_IMAGES, isSameImage, MAX_VOTERS, memberNames } from '@radondb/api';
 import type { Observation } from '../observation.ts';
 import type { OperatorSettings } from '../resources/model-of.ts';
 import { podImage, templateImage } from './facts.ts';
@@ -18,7 +18,7 @@ export function mysqlImagesFor(
   // There is no template while the StatefulSet is being recreated.
   const running =
     templateImage(seen) ??
-    memberNames(seen.cluster, MOST_VOTERS)
+    memberNames(seen.cluster, MAX_VOTERS)
       .map((it) => podImage(seen, it))
       .find(Boolean);
   const [image, series] = STOCK.exec(running ?? '') ?? [];

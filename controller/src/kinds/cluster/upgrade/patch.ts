@@ -5,7 +5,7 @@ import { EVENT_REASONS } from '../actions.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedReason, storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
-import { maintenanceGate } from '../maintenance/window-state.ts';
+import { evaluateWindow } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import { isMadeWith, podImage, templateImage, whyNoContainer } from './facts.ts';
 
@@ -33,7 +33,7 @@ export function planUpdate(
   const adopted = newestOf(asked, [maintenance?.image, upgrade?.fromImage, ...running]);
   const wanted = upgrade ? adopted : newestOf(adopted, [newestImage(observation, cluster)]);
   // Outside the window the template stays as it is, because any recreated pod would use it.
-  const isDue = running.length === 0 || maintenanceGate(observation, spec).isOpen;
+  const isDue = running.length === 0 || evaluateWindow(observation, spec).isOpen;
   const image = isDue ? wanted : adopted;
   const pending = image === wanted ? [] : [`update to ${wanted}`];
   if (image === asked) return { cluster, pending };

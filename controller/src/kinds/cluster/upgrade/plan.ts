@@ -8,7 +8,7 @@ import { GONE_IN_9, NEW_IN_9, readVariableName } from '@radondb/api/my-cnf';
 import { MYSQL_VERSIONS, type UpgradeStatus } from '@radondb/api/v1';
 import { openPrimary } from '../facts/open-primary.ts';
 import { storedStatus } from '../facts/stored-status.ts';
-import { maintenanceGate } from '../maintenance/window-state.ts';
+import { evaluateWindow } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
 import { namesOf, type PersistedState, settingsInUse } from '../persisted-state.ts';
 import { viewOf } from '../rollout/plan.ts';
@@ -64,7 +64,7 @@ export function planUpgrade(
     view: viewOf(observation, persisted),
     members: namesOf(persisted).members,
     isIrreversible: mysqlVersion === before.to,
-    isWindowOpen: maintenanceGate(observation, spec).isOpen,
+    isWindowOpen: evaluateWindow(observation, spec).isOpen,
   };
   const { cloning: _cloning, ...rest } = seen.status;
   const status = { ...rest, members: restartedMembers(seen), ...planCloning(seen) };

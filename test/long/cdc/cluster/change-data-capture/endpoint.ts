@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boxLayout, connectBox } from '@radondb/local-runtime';
+import { connectRuntime, dataFolderLayout } from '@radondb/local-runtime';
 import { parseAllDocuments } from 'yaml';
 import { kubectlOf } from '../../../../support/cluster/demo-kubectl.ts';
 import { eventually } from '../../../../support/mysql/mysqld-sandbox.ts';
@@ -27,13 +27,13 @@ export async function endpointLogin(demo, user: string) {
   const kubectl = await kubectlOf(demo);
   await kubectl('wait', '--for=condition=Ready', '--timeout=2m', `myu/${user}`);
   const { data } = JSON.parse(await kubectl('get', `secret/${user}-mysql`, '-o', 'json'));
-  const box = await connectBox(boxLayout(demo.data));
+  const runtime = await connectRuntime(dataFolderLayout(demo.data));
   let status: unknown;
   await eventually(
     'the binlog endpoint',
     async () => {
       await sleep(200);
-      [{ status }] = await box.clusters();
+      [{ status }] = await runtime.clusters();
       return status.conditions.some(
         (it) => it.type === 'BinlogEndpointReady' && it.status === 'True',
       );

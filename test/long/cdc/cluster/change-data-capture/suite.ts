@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boxLayout, connectBox } from '@radondb/local-runtime';
+import { connectRuntime, dataFolderLayout } from '@radondb/local-runtime';
 import { saveLogs } from '../../../../chaos/save-logs.ts';
 import { DemoCluster } from '../../../../support/cluster/radondb-command.ts';
 import { whyNoControlPlane } from '../../../../support/kube/find.ts';
@@ -71,8 +71,8 @@ export async function describeClients(series: '8.4' | '9.7') {
       });
       await demo.ok('up', '--detach', '-f', file);
       // Polling with the command would take most of a small machine.
-      const box = await connectBox(boxLayout(demo.data));
-      demo.status = async () => (await box.clusters())[0].status;
+      const runtime = await connectRuntime(dataFolderLayout(demo.data));
+      demo.status = async () => (await runtime.clusters())[0].status;
       const login = await endpointLogin(demo, 'cdc');
       const { host, port, user, password } = await demo.login();
       application = { host, port, user, password, ssl: { ca: login.ca } };

@@ -22,14 +22,14 @@ export class Application {
   }
 
   /** Moves the DNS name, and resolves when that site has acknowledged more writes. */
-  async writeTo({ name: site, box }: Site): Promise<void> {
-    const { host, port, user, password, database } = await box.login('shop');
+  async writeTo({ name: site, runtime }: Site): Promise<void> {
+    const { host, port, user, password, database } = await runtime.login('shop');
     this.#login ??= { user, password, database };
     this.#target = { site, host, port };
     this.#writer ??= this.#start();
     const count = () => this.#acknowledged.filter((it) => it.site === site).length;
     const [enough, explain] = [count() + 10, () => [...this.#writer.errors]];
-    await box.eventually(`writes at ${site}`, () => count() >= enough, { explain });
+    await runtime.eventually(`writes at ${site}`, () => count() >= enough, { explain });
   }
 
   async stop(): Promise<void> {

@@ -15,15 +15,15 @@ const BIN = join(import.meta.dirname, '../../../../../bin');
 
 /** `up` needs a cluster, so it gets a standby without a peer, which starts no mysqld. */
 export async function startRegion(site: Site): Promise<void> {
-  const file = join(site.box.folder, 'idle.yaml');
+  const file = join(site.runtime.folder, 'idle.yaml');
   const sites = { self: 'a', peer: { name: 'b' }, active: 'b', term: 1, secretName: 'none' };
   await writeFile(file, JSON.stringify(manifest('MysqlCluster', 'idle', { replicas: 1, sites })));
-  const { err } = await site.box.run('up', '--detach', '--timeout', '1s', '--file', file);
+  const { err } = await site.runtime.run('up', '--detach', '--timeout', '1s', '--file', file);
   assert.match(err, /startup continues in the background/);
   const isReconciled = async () =>
     (await objectOf(site, MYSQL_CLUSTERS, 'idle')).status.observedGeneration > 0;
-  await site.box.eventually('the operator runs', isReconciled, { retry: true });
-  await (await kubectlOf(site.box))('delete', 'myc', 'idle', '--wait=false');
+  await site.runtime.eventually('the operator runs', isReconciled, { retry: true });
+  await (await kubectlOf(site.runtime))('delete', 'myc', 'idle', '--wait=false');
 }
 
 /** Does what a cloud does for a LoadBalancer, as soon as the link Service exists. */
@@ -46,14 +46,14 @@ export async function balance(site: Site, signal: AbortSignal): Promise<void> {
 export async function lose(site: Site): Promise<void> {
   for (const { local } of (await site.status()).members)
     for (const pid of [local.agentPid, local.mysqldPid]) process.kill(pid, 'SIGKILL');
-  await site.box.close();
+  await site.runtime.close();
 }
 
 /** The environment of a shell that has kubectl, the plugin and a context for each region. */
 export async function environmentOf(regions: readonly Site[], folder: string) {
   const config = { apiVersion: 'v1', kind: 'Config', clusters: [], users: [], contexts: [] };
-  for (const { name, box } of regions) {
-    const { clusters, users } = parse(await readFile(join(box.data, 'kubeconfig'), 'utf8'));
+  for (const { name, runtime } of regions) {
+    const { clusters, users } = parse(await readFile(join(runtime.data, 'kubeconfig'), 'utf8'));
     config.clusters.push({ ...clusters[0], name });
     config.users.push({ ...users[0], name });
     config.contexts.push({ name, context: { cluster: name, user: name } });
