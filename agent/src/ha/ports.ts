@@ -318,7 +318,7 @@ export interface MysqldSql {
   /** Whether a running `ping` waits behind clients because of `innodb_thread_concurrency`. */
   isPingQueued(deadlineMs: number): Promise<boolean>;
   /** Whether one of these connections is logging a commit. It waits while the binlog is locked. */
-  isLogging(connections: readonly number[], deadlineMs: number): Promise<boolean>;
+  isWritingBinlog(connections: readonly number[], deadlineMs: number): Promise<boolean>;
   /**
    * Stops the receiver, after every earlier change of the channel has ended. It waits for a slow
    * disk. Returns false if mysqld is unresponsive for `deadlineMs`, or the statement is stuck.

@@ -252,7 +252,7 @@ suite('the observer', () => {
   test('a session in the commit stage is waited for only if it has something to log', async (t) => {
     const { server, context } = await aPrimary(t);
     server.committing = [7];
-    await eventually('three samples', () => server.calls('isLogging') > 2);
+    await eventually('three samples', () => server.calls('isWritingBinlog') > 2);
     assert.deepEqual(
       [context.observed.commits.waiting, context.observed.commits.waitedMs],
       [[], 0],

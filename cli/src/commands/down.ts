@@ -67,10 +67,7 @@ async function deleteFolder(path: string): Promise<void> {
   await rmdir(path).catch(() => {});
 }
 
-/**
- * @returns false when no local runtime was running.
- * @throws RuntimeFailedError when it does not end.
- */
+/** Returns false if nothing was running. @throws RuntimeFailedError if the runtime does not exit */
 async function stopRuntime({ terminal }: Context, layout: DataFolderLayout): Promise<boolean> {
   const holder = await findHolder(layout);
   if (holder === null) return false;

@@ -96,10 +96,7 @@ async function watch(
   }
 }
 
-/**
- * @returns null when no local runtime runs.
- * @throws NotFoundError when it runs and has not come to the cluster yet.
- */
+/** Returns null if nothing is running. @throws NotFoundError if the cluster has not started yet */
 async function runningViews(
   layout: DataFolderLayout,
   name: string | undefined,

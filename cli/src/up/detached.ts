@@ -26,10 +26,7 @@ export interface DetachOptions {
   readonly reporter: Reporter;
 }
 
-/**
- * Starts a local runtime that outlives this command, and waits until everything is Ready.
- * @returns the exit code.
- */
+/** Starts a runtime that outlives this command. Returns the exit code once everything is Ready. */
 export async function startDetached(context: Context, options: DetachOptions): Promise<number> {
   const layout = await openDataFolder(options.layout.root);
   const holder = await findHolder(layout);

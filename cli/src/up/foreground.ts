@@ -34,11 +34,7 @@ export interface RunOptions {
   readonly reporter: Reporter;
 }
 
-/**
- * Runs the local runtime in this process until somebody stops it.
- * @returns the exit code.
- * @throws what `startRuntime` throws
- */
+/** Runs the local runtime in this process until it is stopped, and returns the exit code. */
 export async function runForeground(context: Context, options: RunOptions): Promise<number> {
   const { reporter, layout, clusters } = options;
   const abort = new AbortController();

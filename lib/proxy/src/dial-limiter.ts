@@ -27,11 +27,7 @@ export interface DialLimiterOptions {
   readonly greetingMs: number;
 }
 
-export const DIAL_LIMITER_DEFAULTS: DialLimiterOptions = Object.freeze({
-  limit: 64,
-  greetingMs: 250,
-});
-
+const DEFAULTS: DialLimiterOptions = { limit: 64, greetingMs: 250 };
 const KEEP_ALIVE_MS = 15_000;
 
 export class DialLimiter {
@@ -39,7 +35,7 @@ export class DialLimiter {
   readonly #busy = new Map<string, number>();
   readonly #queues = new Map<string, Set<() => void>>();
 
-  constructor(options: DialLimiterOptions = DIAL_LIMITER_DEFAULTS) {
+  constructor(options: DialLimiterOptions = DEFAULTS) {
     this.#options = options;
   }
 

@@ -22,9 +22,7 @@ export interface RuntimeClient {
   clusters(): Promise<readonly MysqlCluster[]>;
   /** The clusters with additional details for display. */
   views(): Promise<readonly ClusterView[]>;
-  /**
-   * @throws RuntimeFailedError with the agent's message, or NotFoundError for an unknown cluster
-   */
+  /** @throws RuntimeFailedError with the agent's message, or NotFoundError */
   switchover(cluster: string, order: SwitchoverRequest): Promise<SwitchoverAnswer>;
   down(): Promise<void>;
 }
@@ -96,12 +94,8 @@ async function send(
   const response = await responseOf(outgoing, options.body && JSON.stringify(options.body)).catch(
     (cause: unknown) => {
       if (!signal.aborted) throw cause;
-      throw new RuntimeFailedError(
-        `The local runtime did not answer within ${withinMs / 1_000} s`,
-        {
-          cause,
-        },
-      );
+      const message = `The local runtime did not answer within ${withinMs / 1_000} s`;
+      throw new RuntimeFailedError(message, { cause });
     },
   );
   const value = await json(response);

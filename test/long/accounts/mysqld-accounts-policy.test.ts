@@ -3,9 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { personalUserName } from '@radondb/api';
 import {
-  lookAtExpired,
   overdueSessions,
   passwordHashOf,
+  planExpiry,
   readPolicies,
   refuseExpired,
   renderStatement,
@@ -230,7 +230,7 @@ describe('the policy of an account', { skip }, () => {
     await settle(account);
     await query('DROP USER writer');
     const [stored] = await policies();
-    const stale = await lookAtExpired({ rows: query }, { ...stored, expiresAtMs: NOW });
+    const stale = await planExpiry({ rows: query }, { ...stored, expiresAtMs: NOW });
     assert.equal(stale.length, 1);
     await settle(account);
     await query(renderStatement(stale[0], 'shown'));

@@ -2,9 +2,9 @@
 import {
   type Expiry,
   endSessions,
-  lookAtExpired,
   NobodyAcknowledgesError,
   overdueSessions,
+  planExpiry,
   refuseExpired,
   renderStatement,
   requireAcknowledgers,
@@ -88,7 +88,7 @@ async function finish(
   await sql.use({ ...USE, signal, keep: false }, async (session) => {
     await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
     try {
-      for (const statement of await lookAtExpired(session, policy)) {
+      for (const statement of await planExpiry(session, policy)) {
         await requireAcknowledgers(session);
         const change = renderStatement(statement, 'shown');
         await session.execute(change);

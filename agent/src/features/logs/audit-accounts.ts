@@ -19,9 +19,12 @@ import { LEVELS } from './record.ts';
 import { DROPPED, originOf, writerOf } from './ship-logs.ts';
 
 const EVERY_MS = 1_000;
-/** The log is a file, so a reader that is restarted within this time misses nothing. */
+/** Sessions are ended if the general log has been off or unread for this long. */
 const UNREAD_MS = 15_000;
-/** With the time to switch the log on, each is less than the primary waits for a silent one. */
+/**
+ * A member that hears nothing from its primary, or from the active site, for this long switches the
+ * log on. The log is then on before the primary stops waiting for the member and unlocks an account.
+ */
 const CUT_OFF_MS = { member: 3_000, site: 1_500 };
 const STARTED = { level: LEVELS.info, event: 'audit-started', msg: 'the account is audited' };
 const ENDED = {
@@ -38,84 +41,99 @@ export const auditAccounts: BackgroundTask = {
     const { config, sql, view, clock } = context;
     const audit = accountAuditOf(config.directory);
     const batcher = new Batcher('audit', originOf(context));
-    const isExpected = expectation(view, config.member);
+    const forecast = new AuditForecast(view, config.member);
     const use = { what: 'read the audited accounts', deadlineMs: 5_000, signal };
-    let [announced, loggedAtMs] = [new Set<string>(), performance.now()];
-    const report = async (
-      session: Session,
-      accounts: AuditedAccount[],
-      what: typeof ENDED | typeof STARTED,
-    ) => {
-      const all = accounts.length === 0 ? [] : await listSessions(session);
-      for (const { user, person } of accounts) {
-        const own = all.filter((it) => it.user === user);
-        if (what === ENDED) await endSessions(session, own);
-        const fields = { time: clock.unixMs(), user, sessions: own.length };
-        if (what === STARTED || own.length > 0)
-          batcher.keep({ user, person }, { type: 'audit', ...what, ...fields });
-      }
-    };
+    let announced = new Set<string>();
+    let loggedAtMs = performance.now();
+    const record = (
+      { user, person }: AuditedAccount,
+      event: typeof ENDED | typeof STARTED,
+      sessions: number,
+    ): void =>
+      batcher.keep(
+        { user, person },
+        { type: 'audit', ...event, time: clock.unixMs(), user, sessions },
+      );
     const check = async (session: Session): Promise<void> => {
       const isLogged = view.observation()?.hasGeneralLog === true;
       if (isLogged || view.role() !== null) await audit.refresh(session);
       else await audit.prepare(session, config.logs);
       const accounts = [...(audit.accounts?.byUser.values() ?? [])];
       if (isLogged || accounts.length === 0) loggedAtMs = performance.now();
-      if (performance.now() - Math.min(loggedAtMs, audit.readAtMs) > UNREAD_MS)
-        return await report(session, accounts, ENDED);
+      if (performance.now() - Math.min(loggedAtMs, audit.readAtMs) > UNREAD_MS) {
+        for (const [account, sessions] of await withSessions(session, accounts)) {
+          await endSessions(session, sessions);
+          if (sessions.length > 0) record(account, ENDED, sessions.length);
+        }
+        return;
+      }
       const logged = isLogged ? accounts : [];
-      await report(
-        session,
-        logged.filter(({ user }) => !announced.has(user)),
-        STARTED,
-      );
+      const added = logged.filter(({ user }) => !announced.has(user));
+      for (const [account, sessions] of await withSessions(session, added))
+        record(account, STARTED, sessions.length);
       announced = new Set(logged.map(({ user }) => user));
     };
     for (;;) {
       await tickOrThrow(EVERY_MS, signal);
       if (view.mysqldPid() !== null) await sql.use(use, check).catch(ignoreServerDown);
-      audit.isOn = isExpected(audit) || (audit.accounts?.byUser.size ?? 0) > 0;
+      audit.isOn = forecast.update(audit) || (audit.accounts?.byUser.size ?? 0) > 0;
       writerOf(context).write(batcher.take(clock.monotonicMs()), clock.unixMs());
     }
   },
 };
 
-/**
- * A replica that lags applies a policy and its account at once. So it logs while its primary does,
- * and until it has applied everything that the primary wrote meanwhile. A member that is cut off
- * cannot know whether its primary logs, and so it assumes that.
- */
-export function expectation(
-  view: MemberView,
-  member: string,
-): (audit: Pick<AccountAudit, 'isOn' | 'hasPolicyTable'>) => boolean {
-  let [awaited, wasLogging, msWithoutRole] = ['', true, 0];
-  const isBehind = (): boolean => {
-    const executed = view.observation()?.executed;
-    if (executed === undefined) return true;
-    if (view.role()?.name === 'primary') return false;
-    const lagMs = view.lagMs() ?? LINGER_MS;
-    return lagMs > LINGER_MS / 2 || !containsGtids(executed, parseGtidSet(awaited));
-  };
-  return ({ isOn, hasPolicyTable }) => {
-    const name = currentPrimaryTerm(view.cluster())?.primary ?? member;
-    const heard = name === member ? undefined : view.health(name);
-    const primary = heard?.health;
-    const site = isStandby(view.cluster()) ? view.peerSite() : undefined;
-    msWithoutRole = view.role() === null ? msWithoutRole + EVERY_MS : 0;
-    const isCutOff =
-      msWithoutRole >= CUT_OFF_MS.member ||
-      isSilent(heard, CUT_OFF_MS.member) ||
-      isSilent(site, CUT_OFF_MS.site);
-    const isAnnounced = primary?.auditsAccounts || site?.status.hasAuditedAccounts;
-    const isLogging = isAnnounced || (isCutOff && hasPolicyTable);
-    if (isLogging || wasLogging) awaited = primary?.executed ?? '';
-    wasLogging = isLogging;
-    return isLogging || (isOn && isBehind());
-  };
+async function withSessions(session: Session, accounts: readonly AuditedAccount[]) {
+  const all = accounts.length === 0 ? [] : await listSessions(session);
+  return new Map(accounts.map((it) => [it, all.filter(({ user }) => user === it.user)]));
 }
 
-/** Null means never heard, and undefined that there is nobody to hear. */
+/**
+ * Decides whether an audited account may soon arrive by replication. A lagging replica applies a
+ * policy and its account together, which is too late to switch the log on. A replica therefore logs
+ * while its primary audits, and until it has applied everything that the primary wrote meanwhile.
+ */
+export class AuditForecast {
+  readonly #view: MemberView;
+  readonly #member: string;
+  /** The primary's GTID set when the primary stopped auditing. */
+  #awaitedGtids = '';
+  #wasPrimaryAuditing = true;
+  #msWithoutRole = 0;
+
+  constructor(view: MemberView, member: string) {
+    this.#view = view;
+    this.#member = member;
+  }
+
+  /** Returns whether the log must be on. Call it once every `EVERY_MS`. */
+  update({ isOn, hasPolicyTable }: Pick<AccountAudit, 'isOn' | 'hasPolicyTable'>): boolean {
+    const view = this.#view;
+    const primary = currentPrimaryTerm(view.cluster())?.primary ?? this.#member;
+    const report = primary === this.#member ? undefined : view.health(primary);
+    const site = isStandby(view.cluster()) ? view.peerSite() : undefined;
+    this.#msWithoutRole = view.role() === null ? this.#msWithoutRole + EVERY_MS : 0;
+    const isCutOff =
+      this.#msWithoutRole >= CUT_OFF_MS.member ||
+      isSilent(report, CUT_OFF_MS.member) ||
+      isSilent(site, CUT_OFF_MS.site);
+    const isReported = report?.health.auditsAccounts || site?.status.hasAuditedAccounts;
+    // A member that is cut off cannot know whether the primary audits, and assumes that it does.
+    const isAuditing = isReported || (isCutOff && hasPolicyTable);
+    if (isAuditing || this.#wasPrimaryAuditing) this.#awaitedGtids = report?.health.executed ?? '';
+    this.#wasPrimaryAuditing = isAuditing;
+    return isAuditing || (isOn && this.#isBehind());
+  }
+
+  #isBehind(): boolean {
+    const executed = this.#view.observation()?.executed;
+    if (executed === undefined) return true;
+    if (this.#view.role()?.name === 'primary') return false;
+    const lagMs = this.#view.lagMs() ?? LINGER_MS;
+    return lagMs > LINGER_MS / 2 || !containsGtids(executed, parseGtidSet(this.#awaitedGtids));
+  }
+}
+
+/** @param heard null if the peer has never answered, and undefined if there is no such peer */
 function isSilent(heard: { readonly ageMs: number } | null | undefined, ms: number): boolean {
   return heard === null || (heard?.ageMs ?? 0) >= ms;
 }

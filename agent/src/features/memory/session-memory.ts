@@ -4,6 +4,8 @@ import { IS_CLIENT, IS_COMMITTING } from '../../ha/mysqld/sql/disk-writers.ts';
 import { isPlainWrite, type MemorySample } from './core/memory-usage.ts';
 
 const MAX_SESSIONS = 256;
+/** `MemoryUsage` ignores sessions below a size of 8 to 64 MiB, depending on the memory limit. */
+const IDLE_SESSION_BYTES = { mayMatter: 8_000_000, matters: 64_000_000 };
 
 const bytesOf = (
   instrument: string,
@@ -13,9 +15,9 @@ const bytesOf = (
   WHERE THREAD_ID = largest.thread AND EVENT_NAME = 'memory/sql/${instrument}')`;
 
 /**
- * KILL would not release a session that waits for an acknowledgement (fact 1). Running sessions
- * come before those of an idle pool, because MySQL counts only a part of a JSON aggregate.
- * A prepared statement has no text while it only copies its parameters.
+ * Committing sessions are left out, because KILL does not release a session that waits for an
+ * acknowledgement (fact 1). Running sessions come before small idle sessions, because MySQL counts
+ * only a part of a JSON aggregate. A prepared statement without text is only copying its parameters.
  */
 const SESSIONS = `SELECT id, os_id, statement, state, total, running,
     ${bytesOf('JSON')} AS json_bytes,
@@ -26,8 +28,8 @@ const SESSIONS = `SELECT id, os_id, statement, state, total, running,
         AND (PROCESSLIST_COMMAND <> 'Execute' OR PROCESSLIST_INFO IS NOT NULL)
         AND NOT PROCESSLIST_STATE <=> 'Sending to client' AS running
     FROM performance_schema.threads WHERE ${IS_CLIENT} AND NOT ${IS_COMMITTING}
-    HAVING running OR total > 8000000
-    ORDER BY running OR total > 64000000 DESC, total DESC LIMIT ${MAX_SESSIONS}) largest`;
+    HAVING running OR total > ${IDLE_SESSION_BYTES.mayMatter}
+    ORDER BY running OR total > ${IDLE_SESSION_BYTES.matters} DESC, total DESC LIMIT ${MAX_SESSIONS}) largest`;
 
 const COUNTED = `SELECT SUM(POOL_SIZE - FREE_BUFFERS) * @@innodb_page_size
     + (SELECT SUM(TOTAL_MEMORY) FROM performance_schema.threads WHERE TYPE = 'FOREGROUND') AS bytes

@@ -88,8 +88,11 @@ const DIGESTS = `SELECT DISTINCT DIGEST_TEXT AS text
 const COLUMNS = `SELECT TABLE_NAME, COLUMN_NAME, CONVERT(DATA_TYPE USING utf8mb4)
   FROM information_schema.COLUMNS WHERE TABLE_SCHEMA ${NOT_SYSTEM}`;
 
-/** With `code`, it concerns a call of MD5(), SHA() or SHA1() that the component can serve. */
-type Findings = readonly (UpgradeFinding & { readonly code?: string | undefined })[];
+interface Finding extends UpgradeFinding {
+  /** Set if the component for classic hashing can serve the call. `problem` then remains. */
+  readonly withComponent?: { readonly code: string; readonly problem: string };
+}
+type Findings = readonly Finding[];
 
 /** @param hasComponent `spec.mysql.classicHashing` */
 export async function precheck(session: Session, hasComponent = false): Promise<Findings> {
@@ -100,12 +103,13 @@ export async function precheck(session: Session, hasComponent = false): Promise<
       findings.push(await program(session, String(kind), qualified([db, name])));
   }
   const all = [...findings, await statements(session)].flat();
-  const rows = hasComponent && all.some((it) => it.code) ? await session.rows(COLUMNS) : [];
+  const needsColumns = hasComponent && all.some((it) => it.withComponent);
+  const rows = needsColumns ? await session.rows(COLUMNS) : [];
   const columns = rows.map((row) => Object.values(row).map(String));
-  return all.map(({ code, ...it }) => {
-    if (code === undefined) return it;
+  return all.map(({ withComponent, ...it }) => {
+    if (withComponent === undefined) return it;
     if (!hasComponent) return { ...it, fix: `${it.fix} Or set spec.mysql.classicHashing: true.` };
-    const problem = it.problem.replace(/lacks\.$/, 'has only for strings.');
+    const { code, problem } = withComponent;
     const severity = hashesNumber(code, columns) ? it.severity : 'warning';
     return { ...it, severity, problem, fix: 'Write CAST(n AS CHAR) wherever it gets a number.' };
   });
@@ -137,7 +141,12 @@ async function expressions(
   );
   return rows.flatMap((row) => {
     const object = `${kind} ${qualified(names.map((name) => row[name]))}`;
-    return removedFunction(object, String(row['expression']), fix, kind !== 'view');
+    return removedFunction(
+      object,
+      String(row['expression']),
+      fix,
+      kind === 'view' ? 'code' : 'table',
+    );
   });
 }
 
@@ -160,15 +169,10 @@ async function program(session: Session, kind: string, name: string): Promise<Fi
     problem: `It uses ${words.join(' and ')} as a name. MySQL 9.7 reserves that word, and would not start.`,
     fix: `${recreate} Quote the name with backticks.`,
   };
-  const dynamic = removedFunction(object, strings, recreate).map((it) => ({
-    ...it,
-    severity: 'warning' as const,
-    problem: `A string in it may be executed as SQL. ${it.problem}`,
-  }));
   return [
     ...(words.length > 0 ? [reserved] : []),
-    ...removedFunction(object, code, recreate),
-    ...dynamic,
+    ...removedFunction(object, code, recreate, 'code'),
+    ...removedFunction(object, strings, recreate, 'string'),
   ];
 }
 
@@ -177,19 +181,28 @@ async function statements(session: Session): Promise<Findings> {
   return (await session.rows(DIGESTS)).flatMap(({ text }) => {
     const object = `statement ${String(text).slice(0, STATEMENT_LENGTH)}`;
     const fix = 'A client has sent it since mysqld started. Change the application.';
-    return removedFunction(object, String(text), fix).map((it) => ({
-      ...it,
-      severity: 'warning' as const,
-    }));
+    return removedFunction(object, String(text), fix, 'client');
   });
 }
 
-function removedFunction(object: string, text: string, fix: string, isInTable = false): Findings {
-  const calls = removedFunctionsIn(text);
+/** Where SQL text was found: a table definition, a view or program, a literal, or a client. */
+type Source = 'table' | 'code' | 'string' | 'client';
+
+function removedFunction(object: string, code: string, fix: string, source: Source): Findings {
+  const calls = removedFunctionsIn(code);
   if (calls.length === 0) return [];
-  const problem = `It calls ${calls.join(' and ')}, which MySQL 9.7 lacks.`;
-  const found = { object, problem, fix: `${fix} ${USE_SHA2}`, code: isInTable ? undefined : text };
-  return [{ severity: 'error', reason: 'RemovedFunction', ...found }];
+  const prefix = source === 'string' ? 'A string in it may be executed as SQL. ' : '';
+  const problem = (verb: string): string =>
+    `${prefix}It calls ${calls.join(' and ')}, which MySQL 9.7 ${verb}.`;
+  const finding: Finding = {
+    severity: source === 'table' || source === 'code' ? 'error' : 'warning',
+    reason: 'RemovedFunction',
+    object,
+    problem: problem('lacks'),
+    fix: `${fix} ${USE_SHA2}`,
+  };
+  if (source === 'table') return [finding];
+  return [{ ...finding, withComponent: { code, problem: problem('has only for strings') } }];
 }
 
 function qualified(names: readonly unknown[]): string {

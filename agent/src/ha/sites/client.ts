@@ -65,10 +65,7 @@ export class LinkClient {
     });
   }
 
-  /**
-   * @returns a connection to the mysqld of `writer`, behind its hold-back queue.
-   * @throws LinkError
-   */
+  /** Connects to the mysqld of `writer`, behind its hold-back queue. @throws LinkError */
   async tunnel(
     writer: TunnelTarget,
     signal: AbortSignal,

@@ -22,15 +22,9 @@ import type { MysqlAddress } from '../ports.ts';
 import type { TunnelEnd } from '../site-ports.ts';
 import { relayGreeting } from './compression.ts';
 
-/**
- * A tunnel holds about twice this much: one batch at the hold-back queue and one that is being
- * read.
- */
+/** A tunnel holds about twice this much: one batch that is held back, and one being read. */
 export const BATCH_BYTES = 512 * 1024;
-/**
- * Under a write load, small batches are collected for this long, which limits the hold-back queue's
- * queries.
- */
+/** Under a write load, small batches are collected for this long, so that fewer queries run. */
 const COLLECT_MS = 20;
 /** A standby that reads nothing for this long is disconnected. */
 const STALLED_MS = 120_000;

@@ -23,9 +23,7 @@ import {
   WRITER_HEADER,
 } from './protocol.ts';
 
-/**
- * A clone uses up to 16 connections. With the hold-back queue's batch size, this bounds the memory.
- */
+/** A clone uses up to 16 connections. Together with `BATCH_BYTES`, this bounds the memory. */
 export const MAX_TUNNELS = 24;
 const MAX_CONNECTIONS = 256;
 const SWITCHING = `HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${TUNNEL_PROTOCOL}\r\n`;

@@ -399,8 +399,8 @@ export class FakeServer implements ControlledMysqld {
     answer: async (ms, signal) => await this.#sql('answer', '', timeoutSignal(ms, signal)),
     isPingQueued: async () => false,
     ping: async (ms, signal) => await this.#sql('ping', '', timeoutSignal(ms, signal)),
-    isLogging: async (ids) => {
-      await this.#sql('isLogging');
+    isWritingBinlog: async (ids) => {
+      await this.#sql('isWritingBinlog');
       return ids.some((id) => this.logging.includes(id));
     },
     stopReceiver: async () => {

@@ -19,8 +19,9 @@ import {
 import { isFromVelero, lacksStatus, ORIGIN_ANNOTATION } from '../returned.ts';
 import type { StoredBackup } from '../stored-backups.ts';
 import { withConditions } from './conditions.ts';
+import type { BackupObservation } from './observation.ts';
 import { originOf, readOrigin, resultOf } from './origin.ts';
-import type { BackupObservation, BackupPlan } from './plan.ts';
+import type { BackupPlan } from './plan.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 import { whyNoStore } from './source-cluster.ts';
 

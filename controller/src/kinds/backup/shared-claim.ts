@@ -10,7 +10,7 @@ import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '@radondb/kube/resources';
 import type { KindContext } from '../kind.ts';
 import { isSnapshot } from '../stored-backups.ts';
 import { CLAIM_REFUSED, claimNameOf, claimOf, retainedVolumeOf, usesVolume } from './claim.ts';
-import type { BackupObservation } from './plan.ts';
+import type { BackupObservation } from './observation.ts';
 import { BACKUP_REASONS } from './reasons.ts';
 import type { SourceCluster } from './source-cluster.ts';
 

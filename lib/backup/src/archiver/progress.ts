@@ -1,6 +1,4 @@
-/**
- * The state that the archiver's tail loop and housekeeping loop share. Any `await` can change it.
- */
+/** The state that the archiver's two loops share. Any `await` can change it. */
 import {
   EMPTY_GTIDS,
   type GtidSet,

@@ -26,8 +26,8 @@ import {
   READ_ONLY,
 } from './errors.ts';
 import { planKillProcedures } from './kill-procedures.ts';
-import { lockOutGrantors, lookAtLock } from './lock.ts';
-import { lookAtRestriction } from './marked.ts';
+import { lockOutGrantors, planLock } from './lock.ts';
+import { planRestriction } from './marked.ts';
 import { copyStatements } from './move-owners.ts';
 import { observeAccounts, observeSchemas, serverCollation, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
@@ -182,14 +182,14 @@ export class Accounts {
         };
       }
       case 'lockAccount': {
-        const plan = await lookAtLock(session, request, this.#options.onSessionsEnded);
+        const plan = await planLock(session, request, this.#options.onSessionsEnded);
         return {
           plan: await withEndedPolicies(session, plan, owner.uid),
           oldPasswordUntilMs: null,
         };
       }
       case 'restrictAccount':
-        return { plan: await lookAtRestriction(session, request), oldPasswordUntilMs: null };
+        return { plan: await planRestriction(session, request), oldPasswordUntilMs: null };
       case 'ensureSchema': {
         const observed = await observeSchemas(session, request, owner.uid);
         const inherited = this.#options.inheritsCollation

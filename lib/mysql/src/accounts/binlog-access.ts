@@ -96,7 +96,9 @@ export async function readBinlogAccounts(
 }
 
 /** The statements that withdraw the entitlement from every account. */
-export async function lookAtBinlogWithdrawal(session: WriteSession): Promise<readonly Statement[]> {
+export async function planAllBinlogWithdrawals(
+  session: WriteSession,
+): Promise<readonly Statement[]> {
   const rows = await session.rows(`SELECT DISTINCT User FROM mysql.user WHERE ${IS_ENTITLED}`);
   const statements: Statement[] = [];
   for (const { user } of rows.map(nameOf)) {

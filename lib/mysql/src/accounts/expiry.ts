@@ -75,7 +75,7 @@ export async function overdueSessions(
 }
 
 /** For the primary: locks an expired account. A personal one is dropped unless it is a definer. */
-export async function lookAtExpired(
+export async function planExpiry(
   session: WriteSession,
   policy: StoredPolicy,
 ): Promise<readonly Statement[]> {

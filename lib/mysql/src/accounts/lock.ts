@@ -8,7 +8,7 @@ import { describeAccount } from './restored.ts';
 import type { ObservedAccount, Plan, Statement } from './types.ts';
 
 /** Once the accounts are locked, this also ends their sessions on this server. */
-export async function lookAtLock(
+export async function planLock(
   session: WriteSession,
   { owner, retain }: Pick<LockAccountRequest, 'owner' | 'retain'>,
   onEnded?: (sessions: number) => void,

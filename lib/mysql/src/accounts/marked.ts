@@ -60,7 +60,7 @@ export async function listMarked(session: WriteSession): Promise<readonly Marked
 }
 
 /** Plans nothing if the account was taken over or retained after the controller had listed it. */
-export async function lookAtRestriction(
+export async function planRestriction(
   session: WriteSession,
   request: RestrictAccountRequest,
 ): Promise<Plan> {

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { EnsureAccountRequest } from '@radondb/api';
 import { nameList } from '@radondb/runtime';
 import { quote } from '../client/quote.ts';
-import { lookAtLock } from './lock.ts';
+import { planLock } from './lock.ts';
 import { observeAccounts, type WriteSession } from './observe.ts';
 import {
   CREATE_POLICY_TABLE,
@@ -89,7 +89,7 @@ async function lookAtPolicy(
   // All members have confirmed it before the first policy, so a later outage locks nobody out.
   const members = policyGaps?.()[isInUse ? 'older' : 'unconfirmed'] ?? [];
   if (members.length > 0) {
-    const lock = await lookAtLock(session, { owner, retain: false }, onSessionsEnded);
+    const lock = await planLock(session, { owner, retain: false }, onSessionsEnded);
     if (lock.statements.length > 0) return lock;
     return waiting(
       `is locked until every member enforces expiry and auditing, which is not confirmed for ${nameList(members)}. Restart the members that run an older agent, and start those that are down`,

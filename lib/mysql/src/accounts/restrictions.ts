@@ -1,6 +1,6 @@
 /**
- * Keeps global privileges away from the system schemas, although MySQL has no single statement for
- * that (ADR 115).
+ * Keeps global privileges away from the system schemas. MySQL needs two statements for that: a
+ * global GRANT, and then a partial REVOKE (ADR 115).
  */
 import { SCHEMA_PRIVILEGES } from '@radondb/api/v1';
 import { quote, quoteAccount } from '../client/quote.ts';
@@ -18,20 +18,21 @@ export const GRANTOR_SQL: string = quoteAccount(GRANTOR.user, GRANTOR.host);
 export const FROM_GRANTOR = `FROM mysql.user WHERE User = ${quote(GRANTOR.user)} AND Host = ${quote(GRANTOR.host)}`;
 export const CREATE_GRANTOR = `CREATE USER IF NOT EXISTS ${GRANTOR_SQL} ${NO_LOGIN} ACCOUNT LOCK`;
 
-const holders = (privilege: string): string =>
+const holdersOf = (privilege: string): string =>
   `(SELECT USER, HOST FROM mysql.global_grants WHERE PRIV = '${privilege}')`;
-const FROM_ORDINARY = `FROM mysql.user WHERE (User, Host) NOT IN ${holders('SYSTEM_USER')}`;
+/** Selects the accounts that lack SYSTEM_USER. */
+const FROM_ORDINARY = `FROM mysql.user WHERE (User, Host) NOT IN ${holdersOf('SYSTEM_USER')}`;
 
 /**
- * An administrator could unlock an account, or use it as a role, between a global grant and its
- * partial revokes. While there is one, a grant needs `clause`, after the logged statements of
- * `setup`.
+ * An administrator could unlock an account, or use the account as a role, between a global grant
+ * and its partial revokes. If an administrator exists, a global GRANT therefore needs `clause`, so
+ * that it inherits the grantor's partial revokes. `setup` creates the grantor if necessary.
  */
-export async function lookAtGrantor(
+export async function planGrantor(
   session: WriteSession,
 ): Promise<{ readonly setup: readonly string[]; readonly clause: string }> {
   const [row] = await session.rows(`SELECT
-    EXISTS (SELECT 1 ${FROM_ORDINARY} AND (Create_user_priv = 'Y' OR (User, Host) IN ${holders('ROLE_ADMIN')})) AS is_needed,
+    EXISTS (SELECT 1 ${FROM_ORDINARY} AND (Create_user_priv = 'Y' OR (User, Host) IN ${holdersOf('ROLE_ADMIN')})) AS is_needed,
     EXISTS (SELECT 1 ${FROM_GRANTOR} AND User_attributes->'$.metadata.grants' = 1) AS is_ready`);
   if (Number(row?.['is_needed']) !== 1) return { setup: [], clause: '' };
   const setup = [
@@ -43,7 +44,7 @@ export async function lookAtGrantor(
   return { setup: Number(row?.['is_ready']) === 1 ? [] : setup, clause: ` AS ${GRANTOR_SQL}` };
 }
 
-/** For an account that nobody can use between the statements. */
+/** Returns a GRANT and its partial revokes. The account must be unusable between the statements. */
 export function restrictedGrant(account: AccountName, privileges: readonly string[]): string[] {
   const grants = privileges.map(
     (privilege): Grant => ({ scope: { kind: 'global' }, privilege, column: null }),
@@ -59,15 +60,15 @@ export function restrictedGrant(account: AccountName, privileges: readonly strin
  * applies a GRANT without them if the grantor's session still had a privilege that its account had
  * lost.
  */
-export async function lookAtLostRestrictions(session: WriteSession): Promise<readonly string[]> {
+export async function planLostRestrictions(session: WriteSession): Promise<readonly string[]> {
   const columns = SCHEMA_PRIVILEGES.filter((it) => it !== 'SELECT').map(
     (it) => PRIVILEGE_COLUMNS[it],
   );
   const rows = await session.rows(`SELECT * ${FROM_ORDINARY} AND 'Y' IN (${columns.join()})`);
   return rows.flatMap((row) => {
     const { name, grants } = parseAccount(accountRows(row, () => []));
-    const wanted = restrictionsOf(grants).filter(({ privilege }) => privilege !== 'SELECT');
-    return render('revoke', name, subtractGrants(wanted, grants));
+    const required = restrictionsOf(grants).filter(({ privilege }) => privilege !== 'SELECT');
+    return render('revoke', name, subtractGrants(required, grants));
   });
 }
 

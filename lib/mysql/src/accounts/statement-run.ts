@@ -7,7 +7,7 @@ import { isTransient, NobodyAcknowledgesError } from './errors.ts';
 import { scopeKey } from './grant-set.ts';
 import type { WriteSession } from './observe.ts';
 import { renderStatement } from './render.ts';
-import { lookAtGrantor } from './restrictions.ts';
+import { planGrantor } from './restrictions.ts';
 import type { Statement } from './types.ts';
 
 /** Unknown schema, column, table or routine. The object may be created later. */
@@ -112,7 +112,7 @@ export class StatementRun {
 
 /** What to append to a global GRANT. The session must write to the binlog. */
 export async function grantorClause(session: WriteSession): Promise<string> {
-  const { setup, clause } = await lookAtGrantor(session);
+  const { setup, clause } = await planGrantor(session);
   for (const statement of setup) {
     await session.execute(statement);
     await requireAcknowledgers(session);

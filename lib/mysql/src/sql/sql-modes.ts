@@ -12,6 +12,7 @@ export function withoutObsoleteModes(sqlMode: string): string {
     .join(',');
 }
 
+/** The SQL modes that change the values of generated columns. */
 const COMPUTING_MODES = [
   'ALLOW_INVALID_DATES',
   'NO_UNSIGNED_SUBTRACTION',
@@ -19,5 +20,8 @@ const COMPUTING_MODES = [
   'TIME_TRUNCATE_FRACTIONAL',
 ];
 
-/** SQL for those of the server's modes that change generated columns, each after a comma. */
-export const SERVER_MODES: string = `CONCAT(${COMPUTING_MODES.map((it) => `IF(FIND_IN_SET('${it}', @@GLOBAL.sql_mode), ',${it}', '')`)})`;
+const ifEnabled = (mode: string): string =>
+  `IF(FIND_IN_SET('${mode}', @@GLOBAL.sql_mode), ',${mode}', '')`;
+
+/** An SQL expression for the computing modes that the server has enabled, as ",MODE,MODE". */
+export const SERVER_MODES: string = `CONCAT(${COMPUTING_MODES.map(ifEnabled).join(',')})`;

@@ -7,7 +7,7 @@ import {
   type ListedAccount,
   listAccounts,
   listClaims,
-  lookAtBinlogWithdrawal,
+  planAllBinlogWithdrawals,
   planCopy,
   planInPlace,
   renderStatement,
@@ -31,7 +31,7 @@ export interface Owners {
 
 /** The entitlement may have ended since the restore point. A MysqlUser that has it sets it again. */
 export async function withdrawBinlogAccess(session: Session): Promise<void> {
-  await execute(session, await lookAtBinlogWithdrawal(session));
+  await execute(session, await planAllBinlogWithdrawals(session));
 }
 
 export async function releaseForCopy(

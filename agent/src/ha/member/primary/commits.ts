@@ -9,14 +9,15 @@ import { servingEpoch } from '../roles.ts';
 /** Measuring the disk reads the state of every thread, so it begins only after this wait. */
 const MEASURE_DISK_AFTER_MS = 3_000;
 /** Long, because each check that is abandoned leaves a blocked thread in mysqld. */
-const LOGGING_CHECK_MS = 300_000;
+const BINLOG_CHECK_MS = 300_000;
 
+/** `sample` never waits. It starts the slow checks, and a later sample uses their results. */
 export class CommitSampler {
   readonly #context: MemberContext;
   #isDiskBusy = false;
-  #isChecking = false;
-  /** The connections that had nothing to log at a check since the previous sample. */
-  #unlogged: ReadonlySet<number> = new Set();
+  #isCheckingBinlog = false;
+  /** The connections that a check since the previous sample found not to write to the binlog. */
+  #notWriting: ReadonlySet<number> = new Set();
   #semiSync: MysqlObservation['semiSync'] | null = null;
 
   constructor(context: MemberContext) {
@@ -30,7 +31,7 @@ export class CommitSampler {
       return;
     }
     const { semiSync, executed, binlogBytes } = seen;
-    const committing = this.#logging(seen);
+    const committing = this.#committingConnections(seen);
     const lacksAcknowledgements =
       semiSync.waitSessions > 0 || (!seen.readOnly && lacksReplicas(this.#context));
     const watch = watchCommits(observed.commits, {
@@ -49,24 +50,24 @@ export class CommitSampler {
 
   /**
    * A statement keeps showing the commit stage after an internal commit, for example when it has
-   * stored table statistics. While nothing is committed, each sample therefore starts a check.
+   * stored table statistics. While the GTID set stands still, each sample therefore starts a check
+   * of whether the connections in that stage write to the binlog.
    */
-  #logging({ committing, executed }: MysqlObservation): readonly number[] {
-    const { observed, server } = this.#context;
-    const unlogged = this.#unlogged;
-    this.#unlogged = new Set();
-    const isQuiet = equalGtids(observed.commits?.last.executed ?? executed, executed);
-    if (isQuiet && committing.length > 0 && !this.#isChecking) {
-      this.#isChecking = true;
-      void server.sql
-        .isLogging(committing, LOGGING_CHECK_MS)
-        .catch(() => true)
-        .then((isLogging) => {
-          this.#isChecking = false;
-          if (!isLogging) this.#unlogged = new Set(committing);
-        });
-    }
-    return committing.filter((id) => !unlogged.has(id));
+  #committingConnections({ committing, executed }: MysqlObservation): readonly number[] {
+    const notWriting = this.#notWriting;
+    this.#notWriting = new Set();
+    const isQuiet = equalGtids(this.#context.observed.commits?.last.executed ?? executed, executed);
+    if (isQuiet && committing.length > 0 && !this.#isCheckingBinlog)
+      void this.#checkBinlog(committing);
+    return committing.filter((id) => !notWriting.has(id));
+  }
+
+  async #checkBinlog(connections: readonly number[]): Promise<void> {
+    const { sql } = this.#context.server;
+    this.#isCheckingBinlog = true;
+    const isWriting = await sql.isWritingBinlog(connections, BINLOG_CHECK_MS).catch(() => true);
+    this.#isCheckingBinlog = false;
+    if (!isWriting) this.#notWriting = new Set(connections);
   }
 
   #disk(): CommitSample['disk'] {

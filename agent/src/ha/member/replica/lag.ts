@@ -1,9 +1,10 @@
 /**
  * Measures replication lag, and decides whether a replica is current enough to serve reads.
  *
- * The lag has two inputs. The server's lag covers only what it has received, and is zero on a replica
- * that has received nothing for an hour. The staleness is the age of the primary's newest report
- * whose GTID set the replica has applied. `lagOf` combines them.
+ * - The server's lag is what mysqld reports. It covers only received transactions, so it is zero on
+ *   a replica that has received nothing for an hour.
+ * - The staleness is the age of the primary's newest report whose GTID set the replica has applied.
+ * - The lag, which `lagOf` returns, combines the two.
  */
 
 import { containsGtids, parseGtidSet } from '@radondb/api';
@@ -20,36 +21,36 @@ const SAMPLING_MS = 2_000;
 /** Reports are kept this fraction of the lag apart, so a lag of a day needs about 300 of them. */
 const RESOLUTION = 1 / 32;
 
-/** Compares each observation with the GTID sets that the primary has reported. */
+/** Updates the staleness. Call it for each new observation. */
 export function updateLag(context: MemberContext): void {
   const { clock, replicaState, observed, otherSite } = context;
   const nowMs = clock.monotonicMs();
   const seen = observed.observation;
+  if (seen !== null) otherSite.measureLag(seen.executed);
+  const recordCurrentAt = (atMs: number): void =>
+    replicaState.recordLag(Math.max(atMs, replicaState.upToDateAtMs ?? -Infinity), []);
+  if (servingEpoch(context) !== null || isLead(context)) return recordCurrentAt(nowMs);
+
   const latest = latestReport(context, nowMs);
   const primary = currentPrimaryTerm(context.cluster.state)?.primary;
-  const reports = replicaState.primaryReports.filter((mark) => mark.primary === primary);
-  if (seen !== null) otherSite.measureLag(seen.executed);
-  const isPrimary = servingEpoch(context) !== null || isLead(context);
-  if (isPrimary || (latest === null && reports.length === 0 && replicates(context))) {
-    // Without a report, as during a failover, only the server knows how far behind it is.
-    const serverLagMs = isPrimary ? 0 : (seen?.lagMs ?? 0);
-    const knownMs = replicaState.upToDateAtMs ?? Number.NEGATIVE_INFINITY;
-    replicaState.recordLag(Math.max(nowMs - serverLagMs, knownMs), []);
-    return;
-  }
-  const applied = reports.findLastIndex(
+  const reports = replicaState.primaryReports.filter((report) => report.primary === primary);
+  // Without a report, as during a failover, only the server's lag is known.
+  if (latest === null && reports.length === 0 && replicates(context))
+    return recordCurrentAt(nowMs - (seen?.lagMs ?? 0));
+
+  const lastApplied = reports.findLastIndex(
     ({ executed }) => seen !== null && containsGtids(seen.executed, executed),
   );
-  const upToDateAtMs = reports[applied]?.atMs ?? replicaState.upToDateAtMs;
-  const ahead = reports.slice(applied + 1);
-  const ageMs = (mark: PrimaryReport | undefined): number => nowMs - (mark?.atMs ?? nowMs);
-  const isDue = latest !== null && ageMs(ahead.at(-1)) >= ageMs(ahead[0]) * RESOLUTION;
-  replicaState.recordLag(upToDateAtMs, isDue ? [...ahead, latest] : ahead);
+  const upToDateAtMs = reports[lastApplied]?.atMs ?? replicaState.upToDateAtMs;
+  const unapplied = reports.slice(lastApplied + 1);
+  const ageMs = (report: PrimaryReport | undefined): number => nowMs - (report?.atMs ?? nowMs);
+  const isDue = latest !== null && ageMs(unapplied.at(-1)) >= ageMs(unapplied[0]) * RESOLUTION;
+  replicaState.recordLag(upToDateAtMs, isDue ? [...unapplied, latest] : unapplied);
   limitLag(context);
 }
 
 /**
- * The server's lag is the difference of two clocks, so it must not exceed what was measured on one.
+ * Limits the server's lag, which compares two machines' clocks, to the staleness, which uses one.
  * Call it for each new observation.
  */
 export function limitLag(

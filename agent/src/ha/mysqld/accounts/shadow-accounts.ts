@@ -6,8 +6,8 @@
 import { HOST_LENGTH } from '@radondb/api/v1';
 import {
   type AccountName,
-  lookAtLostRestrictions,
   nameOf,
+  planLostRestrictions,
   removeStandIns,
   type WriteSession,
 } from '@radondb/mysql/accounts';
@@ -57,7 +57,7 @@ export async function secureAccounts(
   // On a full disk, mysqld starts without the init file.
   if (!isProtected)
     for (const it of protectionStatements(replicationUser)) await session.execute(it);
-  for (const it of await lookAtLostRestrictions(session)) await session.execute(it);
+  for (const it of await planLostRestrictions(session)) await session.execute(it);
   for (const shadow of shadows.filter(({ host }) => !host.startsWith(ASIDE))) {
     const aside = accountList([counterpart(shadow)]);
     await session.execute(`DROP USER IF EXISTS ${aside}`);

@@ -12,7 +12,7 @@ const OWNER = /(?<=#)\d+?(?=[\da-f]{8}-|[^\da-f]|$)/gu;
  * A commit waits for the binlog's mutex, and then owns a GTID until it has finished. So if none of
  * these connections owns one and the mutex is free, they have nothing to log.
  */
-export async function isLogging(session: Session, ids: readonly number[]): Promise<boolean> {
+export async function isWritingBinlog(session: Session, ids: readonly number[]): Promise<boolean> {
   const [row] = await session.rows('SELECT @@GLOBAL.gtid_owned AS owned');
   const owners = new Set(text(row?.['owned']).match(OWNER)?.map(Number));
   if (ids.some((id) => owners.has(id))) return true;

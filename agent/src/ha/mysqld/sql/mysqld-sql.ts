@@ -36,7 +36,7 @@ import { logRestoreLocks } from '../accounts/restore-locks.ts';
 import { dropShadows, secureAccounts } from '../accounts/shadow-accounts.ts';
 import { withoutSuperReadOnly } from '../accounts/site-accounts.ts';
 import { killApplierBlockers } from './applier-blockers.ts';
-import { isLogging } from './binlog-activity.ts';
+import { isWritingBinlog } from './binlog-activity.ts';
 import { endLongWrites } from './disk-writers.ts';
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
@@ -179,9 +179,9 @@ export class MysqldSqlAdapter implements MysqldSql {
     return await this.#sessions.use({ what: "read InnoDB's queue", deadlineMs }, isPingQueued);
   }
 
-  async isLogging(connections: readonly number[], deadlineMs: number): Promise<boolean> {
+  async isWritingBinlog(connections: readonly number[], deadlineMs: number): Promise<boolean> {
     const use = { what: 'check the binary log', deadlineMs };
-    return await this.#sessions.use(use, (session) => isLogging(session, connections));
+    return await this.#sessions.use(use, (session) => isWritingBinlog(session, connections));
   }
 
   async stopReceiver(deadlineMs: number): Promise<boolean> {

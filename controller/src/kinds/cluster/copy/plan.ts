@@ -1,4 +1,7 @@
-/** Decides the identity of a cluster, and what the other features see of a copy. Pure. */
+/**
+ * Gives a copied cluster its own identity, and hides from the other features what still belongs to
+ * the original cluster (docs/design/copies.md). Pure.
+ */
 import {
   type ClusterConfig,
   type CompleteMysqlCluster,
@@ -7,6 +10,7 @@ import {
   SEPARATE_ANNOTATION,
   SEPARATION_REASONS,
   type Separation,
+  type SeparationRequest,
   statefulSetName,
 } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
@@ -22,8 +26,10 @@ import { originOf, voterClaims, withoutVolumes } from './origin.ts';
 import { beginCopy, beginNewTimeline, nextStep, type Step } from './steps.ts';
 import { withoutSuspended } from './suspended.ts';
 
+const INVALID_REQUEST = `The annotation ${SEPARATE_ANNOTATION} must be CLUSTER_ID/replace, CLUSTER_ID/independent or CLUSTER_ID/new-timeline, optionally followed by /VOTER.`;
+
 export interface CopyPlan extends FeaturePlan {
-  /** Both are without the parts of the spec that belong to the original. */
+  /** The other features use this observation and this cluster in place of the actual ones. */
   readonly observation: Observation;
   readonly cluster: CompleteMysqlCluster | null;
   readonly persisted: PersistedState | null;
@@ -31,83 +37,90 @@ export interface CopyPlan extends FeaturePlan {
   readonly isHeld: boolean;
 }
 
-/** @param wanted null if the spec is invalid */
-export function planCopy(seen: Observation, wanted: CompleteMysqlCluster | null): CopyPlan {
-  const config = readConfig(seen);
-  const { step, obstacle } = wanted === null ? {} : decide(seen, wanted, config);
-  const separation = step?.separation ?? (config ? config.separation : withoutConfig(seen, wanted));
-  const isHeld = (step?.separation.step ?? 'open') !== 'open';
-  const cluster = wanted && separation ? withoutSuspended(wanted, separation) : wanted;
-  const visible = cluster && separation ? asSeenByCopy(seen, cluster, separation) : seen;
-  // A member that still answers has the former identity.
-  const observation = isHeld ? { ...visible, reports: new Map() } : visible;
-  const usual = persistedState(observation, cluster?.spec ?? null);
-  const account = objectKey(SERVICE_ACCOUNTS.kind, statefulSetName(seen.cluster.metadata.name));
-  const persisted = usual && {
-    ...(step && isHeld ? withIdentity(seen, usual, step) : usual),
-    home: seen.home,
-    serviceAccountUid: seen.objects.get(account)?.metadata.uid ?? config?.serviceAccountUid,
+/** @param desired null if the spec is invalid */
+export function planCopy(actual: Observation, desired: CompleteMysqlCluster | null): CopyPlan {
+  const config = readConfig(actual);
+  const { step, requestError } = desired === null ? {} : decideStep(actual, desired, config);
+  const separation = step?.separation ?? storedSeparation(actual, desired, config);
+  const isHeld = step?.separation.step !== undefined && step.separation.step !== 'open';
+  const cluster = desired && separation ? withoutSuspended(desired, separation) : desired;
+  let observation = cluster && separation ? withoutOriginal(actual, cluster, separation) : actual;
+  // A member that still answers during the hold has the former identity, so its report is ignored.
+  if (isHeld) observation = { ...observation, reports: new Map() };
+
+  const stored = persistedState(observation, cluster?.spec ?? null);
+  const account = objectKey(SERVICE_ACCOUNTS.kind, statefulSetName(actual.cluster.metadata.name));
+  const persisted = stored && {
+    ...(isHeld ? withIdentity(actual, stored, step) : stored),
+    home: actual.home,
+    serviceAccountUid: actual.objects.get(account)?.metadata.uid ?? config?.serviceAccountUid,
     separation,
   };
-  const { formerNamespaces = [] } = separation ?? {};
+
   const { voters } = namesOf(persisted);
-  const reason = SEPARATION_REASONS.requestIgnored;
-  return {
-    observation,
-    cluster,
-    persisted,
-    isHeld,
-    isBusy: separation?.step !== undefined,
-    fields: formerNamespaces.length > 0 ? { copy: { formerNamespaces } } : {},
-    conditions: [
-      ...(step && wanted
-        ? separationConditions({ observation: seen, cluster: wanted, voters }, step)
-        : []),
-      ...wentBackConditions(observation, voters, persisted?.clusterId ?? ''),
-      ...(obstacle
-        ? [{ type: 'Separated', status: 'False', reason, message: obstacle } as const]
-        : []),
-    ],
-  };
+  const conditions = [
+    ...(step && desired
+      ? separationConditions({ observation: actual, cluster: desired, voters }, step)
+      : []),
+    ...wentBackConditions(observation, voters, persisted?.clusterId ?? ''),
+  ];
+  if (requestError !== undefined) {
+    const reason = SEPARATION_REASONS.requestIgnored;
+    conditions.push({ type: 'Separated', status: 'False', reason, message: requestError });
+  }
+  const { formerNamespaces = [] } = separation ?? {};
+  const fields = formerNamespaces.length > 0 ? { copy: { formerNamespaces } } : {};
+  const isBusy = separation?.step !== undefined;
+  return { observation, cluster, persisted, isHeld, isBusy, fields, conditions };
 }
 
-/** A cluster that is created again on retained claims has no ConfigMap. */
-function withoutConfig(
-  seen: Observation,
-  wanted: CompleteMysqlCluster | null,
+function storedSeparation(
+  observation: Observation,
+  desired: CompleteMysqlCluster | null,
+  config: ClusterConfig | null,
 ): Separation | undefined {
-  const stamps = voterClaims(seen).map(stampOf);
-  if (stamps.length === 0) return withoutVolumes(seen, wanted);
-  return stamps.find((it) => it?.uid === seen.home?.uid)?.separation;
+  if (config !== null) return config.separation;
+  // A cluster that is created again on retained claims has no ConfigMap, so the claims are read.
+  const stamps = voterClaims(observation).map(stampOf);
+  if (stamps.length === 0) return withoutVolumes(observation, desired);
+  return stamps.find((it) => it?.uid === observation.home?.uid)?.separation;
 }
 
-function decide(
+/** Begins or continues a separation. `requestError` says why the annotation is ignored. */
+function decideStep(
   observation: Observation,
   { spec, metadata }: CompleteMysqlCluster,
   config: ClusterConfig | null,
-): { readonly step?: Step | undefined; readonly obstacle?: string } {
+): { readonly step?: Step | undefined; readonly requestError?: string } {
   const origin = originOf(observation, config);
   if (origin !== null) return { step: beginCopy({ observation, spec }, origin) };
   if (config === null) return {};
-  const text = metadata.annotations?.[SEPARATE_ANNOTATION];
-  const asked = parseSeparationRequest(text);
-  const isVoter = config.members.some(({ name }) => name === (asked?.member ?? name));
-  const isOurs = asked !== null && isSameLineage(asked.clusterId, config.clusterId);
-  const request = isOurs && isVoter ? asked : null;
-  const input = { observation, spec, config, request };
+  const request = readRequest(metadata.annotations?.[SEPARATE_ANNOTATION], config);
+  const input = { observation, spec, config, request: request === 'invalid' ? null : request };
   const step = config.separation && nextStep(input, config.separation);
-  if (text && (asked === null || (isOurs && !isVoter))) {
-    const obstacle = `The annotation ${SEPARATE_ANNOTATION} must be CLUSTER_ID/replace, CLUSTER_ID/independent or CLUSTER_ID/new-timeline, optionally followed by /VOTER.`;
-    return { step, obstacle };
-  }
-  // With a member, the request only chooses a volume during a separation.
-  const isNew = request?.choice === 'new-timeline' && request.member === undefined;
-  if (!isNew || request.clusterId !== config.clusterId || step?.separation.step) return { step };
+  if (request === 'invalid') return { step, requestError: INVALID_REQUEST };
+  // A request that names a member only chooses a volume for the separation in progress.
+  const isNewTimeline = request?.choice === 'new-timeline' && request.member === undefined;
+  const isSeparating = step?.separation.step !== undefined;
+  if (!isNewTimeline || request.clusterId !== config.clusterId || isSeparating) return { step };
   const begun = beginNewTimeline(input);
   if (typeof begun !== 'string') return { step: begun };
-  return { step, obstacle: `Cannot start the new timeline of ${SEPARATE_ANNOTATION}: ${begun}.` };
+  const requestError = `Cannot start the new timeline of ${SEPARATE_ANNOTATION}: ${begun}.`;
+  return { step, requestError };
 }
 
+/** Returns null if there is no annotation, or if the annotation is meant for another cluster. */
+function readRequest(
+  annotation: string | undefined,
+  { clusterId, members }: ClusterConfig,
+): SeparationRequest | 'invalid' | null {
+  const request = parseSeparationRequest(annotation);
+  if (request === null) return annotation ? 'invalid' : null;
+  if (!isSameLineage(request.clusterId, clusterId)) return null;
+  return members.some(({ name }) => name === (request.member ?? name)) ? request : 'invalid';
+}
+
+/** Replaces the cluster ID, and the members' IDs that are derived from the cluster ID. */
 function withIdentity(
   { cluster }: Observation,
   persisted: PersistedState,
@@ -128,8 +141,11 @@ function withIdentity(
   };
 }
 
-/** Some features read the stored object. In a copied local folder, it has the original's status. */
-function asSeenByCopy(
+/**
+ * Some features read the stored MysqlCluster, so the suspended parts of the spec are removed there
+ * too. In a copied data folder, the stored object also has the status of the original cluster.
+ */
+function withoutOriginal(
   observation: Observation,
   { spec }: CompleteMysqlCluster,
   { isIndependent }: Separation,

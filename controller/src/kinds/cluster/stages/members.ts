@@ -59,10 +59,8 @@ export function planMembers(spec: ResolvedSpec, tls: TlsPlan): MembersPlan {
   if (secrets.digests === null)
     return { ...unchanged(observation), actions: secrets.actions, pods };
 
-  const [windowState, view] = [
-    evaluateWindow(observation, cluster.spec),
-    viewOf(observation, persisted),
-  ];
+  const windowState = evaluateWindow(observation, cluster.spec);
+  const view = viewOf(observation, persisted);
   const active = { observation, cluster, persisted, upgrade, view, pods, windowState };
   const declared = modelOf({ ...active, secrets: secrets.digests, operator: observation.operator });
   const { model, roles, fit, ddl, snapshots } = completeModel(active, {

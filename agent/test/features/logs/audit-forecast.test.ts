@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { AccountAudit } from '../../../src/features/logs/account-audit.ts';
-import { expectation } from '../../../src/features/logs/audit-accounts.ts';
+import { AuditForecast } from '../../../src/features/logs/audit-accounts.ts';
 
 const UUID = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
 
 test('a delayed replica logs until it has applied what its primary wrote while logging', () => {
   const primary = { executed: `${UUID}:1-5`, auditsAccounts: false };
   let [applied, lagMs, isOn] = [1, 0, false];
-  const isExpected = expectation(
+  const forecast = new AuditForecast(
     {
       cluster: () => ({ epoch: 1, lineage: [{ epoch: 1, primary: 'a' }] }),
       health: () => ({ health: primary, ageMs: 0 }),
@@ -21,7 +21,7 @@ test('a delayed replica logs until it has applied what its primary wrote while l
   );
   const step = (change = {}) => {
     Object.assign(primary, change);
-    isOn = isExpected({ isOn, hasPolicyTable: true });
+    isOn = forecast.update({ isOn, hasPolicyTable: true });
     return isOn;
   };
   assert.equal(step(), false);
@@ -45,8 +45,8 @@ test('a member that is cut off logs, but only if an account has ever had a polic
   };
   const standby = { cluster: () => ({ ...inTouch.cluster(), site: { role: 'standby' } }) };
   const rounds = (view, hasPolicyTable) => {
-    const isExpected = expectation({ ...inTouch, ...view }, 'b');
-    return [1, 2, 3].map(() => isExpected({ isOn: false, hasPolicyTable }));
+    const forecast = new AuditForecast({ ...inTouch, ...view }, 'b');
+    return [1, 2, 3].map(() => forecast.update({ isOn: false, hasPolicyTable }));
   };
   const [never, always] = [Array(3).fill(false), Array(3).fill(true)];
   for (const [view, expected] of [
