@@ -59,7 +59,7 @@ import { GapRecorder } from './ha/member/report/gap-recorder.ts';
 import { Monitor } from './ha/member/report/monitor.ts';
 import { viewOf } from './ha/member/report/task-view.ts';
 import { prepareShutdown } from './ha/member/shutdown/prepare.ts';
-import { SiteKeeper } from './ha/member/site/keeper.ts';
+import { SiteKeeper } from './ha/member/site/manager.ts';
 import type { SiteContext } from './ha/member/site/state.ts';
 import { VolumeCheck } from './ha/member/volume/check.ts';
 import {

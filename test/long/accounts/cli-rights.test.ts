@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { MEMBER_PORTS } from '@radondb/api';
-import { UndoKeeper } from '../../../agent/src/features/undo/keeper.ts';
+import { UndoKeeper } from '../../../agent/src/features/undo/manager.ts';
 import { RIGHTS } from '../../../cli/src/kube/rights.ts';
 import { apiCall, type Json } from '../../integration/controller/api-call.ts';
 import {

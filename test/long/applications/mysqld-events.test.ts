@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EventKeeper } from '../../../agent/src/features/events/event-keeper.ts';
+import { EventKeeper } from '../../../agent/src/features/events/event-reconciler.ts';
 import { readKnownStates } from '../../../agent/src/features/events/event-store.ts';
 import { loggedStatements } from '../../../agent/src/features/events/logged-statements.ts';
 import {

@@ -1,7 +1,7 @@
 /** What an undo refuses, and its bad days, on real servers. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { UndoKeeper } from '../../../agent/src/features/undo/keeper.ts';
+import { UndoKeeper } from '../../../agent/src/features/undo/manager.ts';
 import { openUndoServer } from '../../support/backup/undo-server.ts';
 import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 import { DEADLINE_MS, eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';

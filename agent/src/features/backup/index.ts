@@ -5,7 +5,7 @@ import { archiveFill } from './archive/archive-fill.ts';
 import { LastUpload } from './archive/last-upload.ts';
 import { checkBackup, offerDonor } from './backup-source.ts';
 import { restoreHandlers, withRestore } from './restore/handlers.ts';
-import { RestoreKeeper } from './restore/keeper.ts';
+import { RestoreKeeper } from './restore/manager.ts';
 
 export const backup: Feature = {
   tasks: [archive, archiveFill],

@@ -6,7 +6,7 @@ import { MysqlStatementError } from '@radondb/mysql/client';
 import { nameList, tickOrThrow } from '@radondb/runtime';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
-import { EventKeeper, type EventSources, type UnrestoredEvent } from './event-keeper.ts';
+import { EventKeeper, type EventSources, type UnrestoredEvent } from './event-reconciler.ts';
 import { readKnownStates } from './event-store.ts';
 import { loggedStatements } from './logged-statements.ts';
 

@@ -3,7 +3,7 @@ import type { Feature } from '../../feature.ts';
 import { requireOpenPrimary, staysReadOnly } from '../../ha/member/roles.ts';
 import { SupersededError } from '../../ha/member/superseded-error.ts';
 import { applierAccountStatements } from './applier-account.ts';
-import { UndoKeeper } from './keeper.ts';
+import { UndoKeeper } from './manager.ts';
 import { DROP_UNDO_TABLES } from './undo-tables.ts';
 
 export const undo: Feature = {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { aFolder } from '../../../../lib/backup/test/archiver/an-archive.ts';
-import { RestoreKeeper } from '../../../src/features/backup/restore/keeper.ts';
+import { RestoreKeeper } from '../../../src/features/backup/restore/manager.ts';
 import { restoreLayout } from '../../../src/ha/mysqld/files/restored-folders.ts';
 
 const log = { info: () => {}, warn: () => {}, error: () => {} };

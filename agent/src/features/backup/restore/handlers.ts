@@ -6,7 +6,7 @@ import type { MemberContext, Needs } from '../../../ha/member/context.ts';
 import { liveEpoch } from '../../../ha/member/epoch-mark.ts';
 import { SupersededError } from '../../../ha/member/superseded-error.ts';
 import type { AgentHandlers } from '../../../http/agent-api.ts';
-import type { RestoreKeeper } from './keeper.ts';
+import type { RestoreKeeper } from './manager.ts';
 
 const DENY_MS = 5_000;
 /** The pod is deleted within seconds, unless the controller has stopped or canceled the cutover. */

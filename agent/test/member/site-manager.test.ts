@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyEntry, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
 import { createContext } from '../../src/ha/member/create-context.ts';
-import { SiteKeeper } from '../../src/ha/member/site/keeper.ts';
+import { SiteKeeper } from '../../src/ha/member/site/manager.ts';
 
 const WEST = { self: 'west', peer: 'east', role: 'standby', term: 0, dataTerm: 0, sinceMs: 0 };
 
