@@ -59,7 +59,7 @@ import { GapRecorder } from './ha/member/report/gap-recorder.ts';
 import { Monitor } from './ha/member/report/monitor.ts';
 import { viewOf } from './ha/member/report/task-view.ts';
 import { prepareShutdown } from './ha/member/shutdown/prepare.ts';
-import { SiteKeeper } from './ha/member/site/manager.ts';
+import { SiteManager } from './ha/member/site/manager.ts';
 import type { SiteContext } from './ha/member/site/state.ts';
 import { VolumeCheck } from './ha/member/volume/check.ts';
 import {
@@ -113,7 +113,7 @@ export class Agent {
   readonly #context: SiteContext;
   readonly #client: PeerClient;
   readonly #member: Member;
-  readonly #site: SiteKeeper;
+  readonly #site: SiteManager;
   readonly #link: Link;
   readonly #coordinator: Coordinator;
   readonly #health: HealthTable;
@@ -170,7 +170,7 @@ export class Agent {
       (signal) => this.#features.copyFromSource(signal),
     );
     this.#member = member;
-    this.#site = new SiteKeeper(context, member);
+    this.#site = new SiteManager(context, member);
     this.#peerWatch = new PeerWatch(ports);
     this.#guard = this.#createGuard();
     this.#volume = new VolumeCheck(context, { ...parts, disconnect: parts.admission.disconnect });

@@ -3,7 +3,7 @@ import type { Action, Swap } from '../checker/operation.ts';
 import type { Random } from '../checker/random.ts';
 import { ClientLink } from './client-link.ts';
 import type { Answer, ChaosDatabase, Session, SessionDeadlines, WorkloadShape } from './ports.ts';
-import type { TallyKeeper } from './tally.ts';
+import type { TallyCounter } from './tally.ts';
 import { nowMs, pause } from './wait.ts';
 
 const RETRY_MS = 20;
@@ -16,7 +16,7 @@ type Choice = Exclude<Action['kind'], 'compare-and-set'>;
 export interface ClientOptions {
   readonly history: History;
   readonly database: ChaosDatabase;
-  readonly tally: TallyKeeper;
+  readonly tally: TallyCounter;
   readonly random: Random;
   readonly process: number;
   readonly deadlines: SessionDeadlines;

@@ -8,7 +8,7 @@ export interface Tally {
   readonly refused: number;
 }
 
-export class TallyKeeper {
+export class TallyCounter {
   readonly #counts: Record<Outcome, number> = { ok: 0, fail: 0, unknown: 0 };
   readonly #errors = new Map<string, number>();
 

@@ -3,7 +3,7 @@ import type { Random } from '../checker/random.ts';
 import { Client, writerChoice } from './client.ts';
 import type { ChaosDatabase, WorkloadShape } from './ports.ts';
 import { Prober } from './prober.ts';
-import { type Tally, TallyKeeper } from './tally.ts';
+import { type Tally, TallyCounter } from './tally.ts';
 import { nowMs } from './wait.ts';
 import { XaClient } from './xa-client.ts';
 
@@ -34,7 +34,7 @@ export class Workload {
   readonly history = new History(() => Math.round(nowMs() * 1e6));
   readonly prober: Prober;
   readonly #clients: readonly (Client | XaClient)[];
-  readonly #tally = new TallyKeeper();
+  readonly #tally = new TallyCounter();
   readonly #ending = new AbortController();
   #running: Promise<unknown> = Promise.resolve();
 

@@ -2,7 +2,7 @@ import type { History } from '../checker/history.ts';
 import type { Outcome } from '../checker/operation.ts';
 import { ClientLink } from './client-link.ts';
 import type { Endpoint, Session, SessionDeadlines } from './ports.ts';
-import type { TallyKeeper } from './tally.ts';
+import type { TallyCounter } from './tally.ts';
 import { nowMs, pause } from './wait.ts';
 
 const RETRY_MS = 20;
@@ -18,7 +18,7 @@ interface Ends {
 export interface XaClientOptions {
   readonly history: History;
   readonly database: Endpoint;
-  readonly tally: TallyKeeper;
+  readonly tally: TallyCounter;
   readonly process: number;
   readonly deadlines: SessionDeadlines;
   readonly everyMs: number;

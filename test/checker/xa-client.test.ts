@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkSet } from '@radondb/mysql/checker';
 import { FakeCluster } from '../chaos/fake-cluster.ts';
-import { TallyKeeper } from '../chaos/tally.ts';
+import { TallyCounter } from '../chaos/tally.ts';
 import { waitUntil } from '../chaos/wait.ts';
 import { XaClient } from '../chaos/xa-client.ts';
 import { History } from './history.ts';
@@ -15,7 +15,7 @@ async function write(
   isEnough: (history: History) => Promise<unknown>,
 ): Promise<History> {
   const history = new History(() => performance.now() * 1e6);
-  const tally = new TallyKeeper();
+  const tally = new TallyCounter();
   const client = new XaClient({
     ...{ history, tally, database: cluster, process: 1, everyMs: 1, patienceMs: 30 },
     deadlines: { connectMs: 1_000, statementMs: 1_000 },

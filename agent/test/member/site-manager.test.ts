@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyEntry, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
 import { createContext } from '../../src/ha/member/create-context.ts';
-import { SiteKeeper } from '../../src/ha/member/site/manager.ts';
+import { SiteManager } from '../../src/ha/member/site/manager.ts';
 
 const WEST = { self: 'west', peer: 'east', role: 'standby', term: 0, dataTerm: 0, sinceMs: 0 };
 
@@ -41,7 +41,7 @@ test('a member promotes a site that was fenced during its promotion, without a l
     log: { debug() {}, info() {}, warn() {} },
   };
   const timer = setTimeout(() => done.abort(), 5_000);
-  await new SiteKeeper(createContext(context), {})
+  await new SiteManager(createContext(context), {})
     .run(done.signal)
     .finally(() => clearTimeout(timer));
   assert.deepEqual([cluster.state.site.role, cluster.state.site.term], ['active', 4]);

@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { MEMBER_PORTS } from '@radondb/api';
-import { UndoKeeper } from '../../../agent/src/features/undo/manager.ts';
+import { UndoManager } from '../../../agent/src/features/undo/manager.ts';
 import { RIGHTS } from '../../../cli/src/kube/rights.ts';
 import { apiCall, type Json } from '../../integration/controller/api-call.ts';
 import {
@@ -141,8 +141,8 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     kubelet.forward = { host, port: MEMBER_PORTS.api };
     assert.match((await radondb(args)).stderr, /too old .* kubectl radondb restart demo -n shop/s);
     const log = { info: () => {}, warn: () => {} };
-    const keeper = new UndoKeeper({ ...server.member, ...server.sandbox, log }, () => {});
-    nodes.undo = (request) => keeper.ask(request, NEVER);
+    const manager = new UndoManager({ ...server.member, ...server.sandbox, log }, () => {});
+    nodes.undo = (request) => manager.ask(request, NEVER);
     assert.equal((await radondb(args, 'status')).code, 8);
     assert.match((await ok(args)).stdout, /Reverted 1 row change in 1 table/);
     assert.match((await ok(args, 'restore')).stdout, /already undone/);

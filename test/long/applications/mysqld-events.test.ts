@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EventKeeper } from '../../../agent/src/features/events/event-reconciler.ts';
+import { EventReconciler } from '../../../agent/src/features/events/event-reconciler.ts';
 import { readKnownStates } from '../../../agent/src/features/events/event-store.ts';
 import { loggedStatements } from '../../../agent/src/features/events/logged-statements.ts';
 import {
@@ -54,7 +54,7 @@ describe('scheduled events', { skip: 'reason' in found && found.reason }, () => 
   }
   /** One round on the primary, with only the named sources beside the record. */
   const reconcile = async ({ log = false, members = false } = {}) =>
-    await new EventKeeper({
+    await new EventReconciler({
       read: (work) => primary.server.sql.write(USE, work),
       write: (work) => primary.server.sql.write(USE, work),
       loggedStatements: () =>

@@ -1,7 +1,7 @@
 /** What an undo refuses, and its bad days, on real servers. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { UndoKeeper } from '../../../agent/src/features/undo/manager.ts';
+import { UndoManager } from '../../../agent/src/features/undo/manager.ts';
 import { openUndoServer } from '../../support/backup/undo-server.ts';
 import { serverOfSeries } from '../../support/mysql/mysql-series.ts';
 import { DEADLINE_MS, eventually, NEVER } from '../../support/mysql/mysqld-sandbox.ts';
@@ -392,13 +392,13 @@ for (const [series, ...mode] of [
     it('runs one undo at a time, stops when its caller leaves, and cleans up', async () => {
       const { member, sandbox } = server;
       const log = { info: () => {}, warn: () => {} };
-      const keeper = new UndoKeeper(
+      const manager = new UndoManager(
         { config: member.config, credentials: sandbox.credentials, log },
         () => {},
       );
       let gtid = await run(ACCIDENT);
       const ask = async (id, signal = NEVER) =>
-        (await keeper.ask({ id, gtid, mode: 'apply' }, signal)).result ?? (await ask(id, signal));
+        (await manager.ask({ id, gtid, mode: 'apply' }, signal)).result ?? (await ask(id, signal));
       const caller = new AbortController();
       const finish = await blocked('SELECT * FROM t FOR SHARE', () => ask('first', caller.signal));
       await assert.rejects(ask('second'), /is still running/);
@@ -406,7 +406,7 @@ for (const [series, ...mode] of [
       await eventually(
         'the worker has ended',
         async () =>
-          (await keeper.ask({ id: 'first' }, NEVER).catch(() => null))?.progress !==
+          (await manager.ask({ id: 'first' }, NEVER).catch(() => null))?.progress !==
           'Comparing with the current rows',
       );
       assert.ok((await finish()).error);

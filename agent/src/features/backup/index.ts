@@ -5,12 +5,12 @@ import { archiveFill } from './archive/archive-fill.ts';
 import { LastUpload } from './archive/last-upload.ts';
 import { checkBackup, offerDonor } from './backup-source.ts';
 import { restoreHandlers, withRestore } from './restore/handlers.ts';
-import { RestoreKeeper } from './restore/manager.ts';
+import { RestoreManager } from './restore/manager.ts';
 
 export const backup: Feature = {
   tasks: [archive, archiveFill],
   create({ context, isInContainer, taskReport }) {
-    const restores = new RestoreKeeper(context);
+    const restores = new RestoreManager(context);
     const upload = new LastUpload(context, isInContainer);
     return {
       handlers: {

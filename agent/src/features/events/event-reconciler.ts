@@ -44,7 +44,7 @@ export interface UnrestoredEvent extends EventState {
   readonly error: string | null;
 }
 
-export class EventKeeper {
+export class EventReconciler {
   readonly #sources: EventSources;
   /** The result of a search of the binary log, for each version of an event. */
   readonly #searched = new Map<string, EventStatus | null>();

@@ -6,7 +6,7 @@ import { MysqlStatementError } from '@radondb/mysql/client';
 import { nameList, tickOrThrow } from '@radondb/runtime';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from '../../tasks/task.ts';
-import { EventKeeper, type EventSources, type UnrestoredEvent } from './event-reconciler.ts';
+import { EventReconciler, type EventSources, type UnrestoredEvent } from './event-reconciler.ts';
 import { readKnownStates } from './event-store.ts';
 import { loggedStatements } from './logged-statements.ts';
 
@@ -18,12 +18,12 @@ export const eventStatus: BackgroundTask = {
   runsOn: 'primary',
   async run(signal, context) {
     const sources = sourcesOf(context, signal);
-    const keeper = new EventKeeper(sources);
+    const reconciler = new EventReconciler(sources);
     // DISABLED lasts until mysqld restarts, which ends this run.
     const [server] = await sources.read((it) => it.rows('SELECT @@event_scheduler AS scheduler'));
     while (!signal.aborted) {
       try {
-        const unrestored = await keeper.reconcile();
+        const unrestored = await reconciler.reconcile();
         const held = server?.['scheduler'] === 'DISABLED' ? await sources.read(heldFindings) : [];
         context.setFindings([...findingsOf(unrestored), ...held]);
       } catch (error) {

@@ -3,13 +3,13 @@ import type { Feature } from '../../feature.ts';
 import { requireOpenPrimary, staysReadOnly } from '../../ha/member/roles.ts';
 import { SupersededError } from '../../ha/member/superseded-error.ts';
 import { applierAccountStatements } from './applier-account.ts';
-import { UndoKeeper } from './manager.ts';
+import { UndoManager } from './manager.ts';
 import { DROP_UNDO_TABLES } from './undo-tables.ts';
 
 export const undo: Feature = {
   initStatements: ({ agent }) => [...applierAccountStatements(agent.password), ...DROP_UNDO_TABLES],
   create({ context }) {
-    const runner = new UndoKeeper(context, () => {
+    const runner = new UndoManager(context, () => {
       requireOpenPrimary(context);
       if (staysReadOnly(context))
         throw new SupersededError('An undo needs a writable primary, and spec.readOnly is set');

@@ -30,7 +30,7 @@ const LEASE_MS = 15_000;
 /** The tables stay locked while an interrupted undo is rolled back. */
 const CLEAN_UP_MS = 600_000;
 
-export class UndoKeeper {
+export class UndoManager {
   readonly #parts: UndoParts;
   readonly #requireWritable: () => void;
   #job: Job | null = null;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { aFolder } from '../../../../lib/backup/test/archiver/an-archive.ts';
-import { RestoreKeeper } from '../../../src/features/backup/restore/manager.ts';
+import { RestoreManager } from '../../../src/features/backup/restore/manager.ts';
 import { restoreLayout } from '../../../src/ha/mysqld/files/restored-folders.ts';
 
 const log = { info: () => {}, warn: () => {}, error: () => {} };
@@ -29,15 +29,15 @@ function aMember(t, end, step = 'Downloading') {
   const member = {
     layout,
     runs: 0,
-    keeper: null,
+    manager: null,
     staged: () => (existsSync(file) ? readFileSync(file, 'utf8') : null),
     restart() {
-      member.keeper = new RestoreKeeper({ config, log, startWorker });
+      member.manager = new RestoreManager({ config, log, startWorker });
     },
     async stage(request) {
-      await member.keeper.stage(request);
-      while ((await member.keeper.report()).state === 'running') await sleep(2);
-      return await member.keeper.report();
+      await member.manager.stage(request);
+      while ((await member.manager.report()).state === 'running') await sleep(2);
+      return await member.manager.report();
     },
   };
   member.restart();
@@ -55,7 +55,7 @@ describe('the attempts of a restore', () => {
   it('end after the member was killed three times, and free its volume', async (t) => {
     const member = aMember(t, () => new Promise(() => {}));
     for (const run of [1, 2, 3]) {
-      await member.keeper.stage(IN_PLACE);
+      await member.manager.stage(IN_PLACE);
       while (member.runs < run) await sleep(2);
       member.restart();
     }
@@ -69,7 +69,7 @@ describe('the attempts of a restore', () => {
     const member = aMember(t, () => fails('ENOSPC'));
     for (const reason of ['VolumeTooSmall', 'VolumeTooSmall', 'TooManyAttempts'])
       assert.equal((await member.stage(BOOTSTRAP)).failure.reason, reason);
-    const { failure } = await member.keeper.report();
+    const { failure } = await member.manager.report();
     assert.match(failure.message, /delete the pod demo-0.*it said ENOSPC/);
     member.restart();
     assert.equal((await member.stage(BOOTSTRAP)).failure.reason, 'VolumeTooSmall');
@@ -94,9 +94,9 @@ describe('the attempts of a restore', () => {
     assert.equal(member.staged(), '.');
     mkdirSync(member.layout.data);
     member.restart();
-    await member.keeper.report();
+    await member.manager.report();
     for (let look = 0; look < 2_000 && member.staged() !== null; look += 1) await sleep(5);
     assert.equal(member.staged(), null);
-    await member.keeper.discard('r2');
+    await member.manager.discard('r2');
   });
 });

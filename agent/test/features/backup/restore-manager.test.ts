@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { aFolder } from '../../../../lib/backup/test/archiver/an-archive.ts';
-import { RestoreKeeper } from '../../../src/features/backup/restore/manager.ts';
+import { RestoreManager } from '../../../src/features/backup/restore/manager.ts';
 import { comeBack } from '../../../src/ha/mysqld/files/pre-recovery-disk.ts';
 import { restoreLayout, swapRestored } from '../../../src/ha/mysqld/files/restored-folders.ts';
 
@@ -35,18 +35,18 @@ function aMember(t, end = async () => RESTORED) {
     fill(layout.staged, 'new');
     return { done: end() };
   };
-  const keeper = () =>
-    new RestoreKeeper({ config: { directory, clusterId: 'c' }, log, startWorker });
+  const manager = () =>
+    new RestoreManager({ config: { directory, clusterId: 'c' }, log, startWorker });
   const rowsOf = (folder) =>
     existsSync(folder) ? readFileSync(join(folder, 'rows'), 'utf8') : null;
   return {
     directory,
     layout,
-    keeper,
+    manager,
     folders: () => [layout.data, layout.staged, layout.undo].map(rowsOf),
     swap: (restore) => swapRestored(directory, { id: 'r1', restore }),
     async stage() {
-      const running = keeper();
+      const running = manager();
       await running.stage(REQUEST);
       while ((await running.report()).state === 'running') await sleep(5);
       return await running.report();
@@ -86,7 +86,7 @@ describe('the data of a restore on a member', () => {
     for (const action of ['apply', 'apply']) assert.ok(await member.swap(action));
     assert.deepEqual(member.folders(), ['new', null, 'old']);
     for (const action of ['undo', 'undo']) assert.ok(await member.swap(action));
-    await member.keeper().discard('r1');
+    await member.manager().discard('r1');
     assert.deepEqual(member.folders(), ['old', null, null]);
   });
 
@@ -94,17 +94,17 @@ describe('the data of a restore on a member', () => {
     const member = aMember(t);
     await member.stage();
     await member.swap('apply');
-    await member.keeper().discard('another');
-    await assert.rejects(member.keeper().stage({ ...REQUEST, id: 'another' }), /undo copy/);
-    assert.equal((await member.keeper().report()).hasUndo, true);
-    await member.keeper().discard('r1');
+    await member.manager().discard('another');
+    await assert.rejects(member.manager().stage({ ...REQUEST, id: 'another' }), /undo copy/);
+    assert.equal((await member.manager().report()).hasUndo, true);
+    await member.manager().discard('r1');
     assert.deepEqual(member.folders(), ['new', null, null]);
   });
 
   it('never replaces data for a bootstrap, or on another timeline (B9)', async (t) => {
-    const keeper = aMember(t).keeper();
-    await assert.rejects(keeper.stage({ ...REQUEST, bootstrap: {} }), /already has data/);
-    await assert.rejects(keeper.stage({ ...REQUEST, clusterId: 'c.1' }), /on timeline c/);
+    const manager = aMember(t).manager();
+    await assert.rejects(manager.stage({ ...REQUEST, bootstrap: {} }), /already has data/);
+    await assert.rejects(manager.stage({ ...REQUEST, clusterId: 'c.1' }), /on timeline c/);
   });
 
   it('gets a new server_uuid, and the other members must clone it (B3)', async (t) => {

@@ -6,22 +6,22 @@ import type { MemberContext, Needs } from '../../../ha/member/context.ts';
 import { liveEpoch } from '../../../ha/member/epoch-mark.ts';
 import { SupersededError } from '../../../ha/member/superseded-error.ts';
 import type { AgentHandlers } from '../../../http/agent-api.ts';
-import type { RestoreKeeper } from './manager.ts';
+import type { RestoreManager } from './manager.ts';
 
 const DENY_MS = 5_000;
 /** The pod is deleted within seconds, unless the controller has stopped or canceled the cutover. */
 const DRAINED_FOR_MS = 30_000;
 
-export function restoreHandlers(context: MemberContext, keeper: RestoreKeeper): AgentHandlers {
+export function restoreHandlers(context: MemberContext, manager: RestoreManager): AgentHandlers {
   return {
-    stageRestore: (request) => keeper.stage(request),
-    discardRestore: ({ id }) => keeper.discard(id),
+    stageRestore: (request) => manager.stage(request),
+    discardRestore: ({ id }) => manager.discard(id),
     drain: async (request, { signal }) => {
-      await requireKnown(keeper, request);
+      await requireKnown(manager, request);
       await drain(context, signal);
     },
-    planRestore: (request, { signal }) => keeper.plan(request, signal),
-    find: (request, { signal }) => keeper.find(request, signal),
+    planRestore: (request, { signal }) => manager.plan(request, signal),
+    find: (request, { signal }) => manager.find(request, signal),
   };
 }
 
@@ -35,8 +35,8 @@ export function withRestore(report: MemberReport, restore: RestoreReport | null)
   return { ...report, restore, state: 'starting', why };
 }
 
-async function requireKnown(keeper: RestoreKeeper, { id }: RestoreId): Promise<void> {
-  if ((await keeper.report())?.id !== id) throw new SupersededError(`it has no restore ${id}`);
+async function requireKnown(manager: RestoreManager, { id }: RestoreId): Promise<void> {
+  if ((await manager.report())?.id !== id) throw new SupersededError(`it has no restore ${id}`);
 }
 
 /**

@@ -35,15 +35,15 @@ export class RestoreRefusedError extends Error {
   readonly code = 'REFUSED';
 }
 
-export interface KeeperParts {
+export interface RestoreManagerParts {
   readonly config: AgentConfig;
   readonly credentials: AgentCredentials;
   readonly log: Logger;
   readonly startWorker?: typeof startWorker;
 }
 
-export class RestoreKeeper {
-  readonly #parts: KeeperParts;
+export class RestoreManager {
+  readonly #parts: RestoreManagerParts;
   readonly #layout: RestoreLayout;
   readonly #turn = new Turn();
   /** Serializes plan and find requests, so that only one worker reads the store for them. */
@@ -54,7 +54,7 @@ export class RestoreKeeper {
   #hasBootstrapFiles = false;
   #running: { readonly abort: AbortController; readonly done: Promise<void> } | null = null;
 
-  constructor(parts: KeeperParts) {
+  constructor(parts: RestoreManagerParts) {
     this.#parts = parts;
     this.#layout = restoreLayout(parts.config.directory);
     this.#loaded = readRestoreRecord(this.#layout).then(

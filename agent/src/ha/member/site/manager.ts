@@ -33,7 +33,7 @@ const RETRY_MS = { first: 2_000, max: 60_000 };
 const CATCH_UP_MS = 500;
 const ARCHIVE_EVERY_MS = 5_000;
 
-export class SiteKeeper implements SiteHost {
+export class SiteManager implements SiteHost {
   readonly #context: SiteContext;
   readonly #member: Pick<Member, 'inTurn' | 'withoutClients'>;
   readonly #ends: TunnelEnds;
