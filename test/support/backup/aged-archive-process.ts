@@ -1,6 +1,6 @@
 /** Prints the costs of an archive of the given size, and the peak memory of its archivers. */
 // A real archiver has loaded an SDK too.
-import '../../../lib/backup/src/store/s3-store.ts';
+import '../../../lib/backup/src/store/s3-bucket.ts';
 import { measureCosts } from '../../../lib/backup/test/archiver/an-aged-archive.ts';
 
 const segments = Number(process.argv[2]);

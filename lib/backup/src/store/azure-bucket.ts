@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream';
 import type { ContainerClient } from '@azure/storage-blob';
 import type { AzureSettings, StoreAccess } from '@radondb/api/backup';
 import { azureClients } from './azure-client.ts';
-import { explainAzure } from './azure-errors.ts';
+import { azureFailure } from './azure-errors.ts';
 import {
   type Bucket,
   type Download,
@@ -38,7 +38,7 @@ export async function openAzureStore(
 
 class AzureBucket implements Bucket {
   readonly url: string;
-  readonly explain = explainAzure;
+  readonly failure = azureFailure;
   readonly #client: () => Promise<ContainerClient>;
   #isVersioned = false;
   #deletesSoftly = false;
@@ -69,7 +69,7 @@ class AzureBucket implements Bucket {
     const idOf = (number: number): string => btoa(writer + String(number).padStart(6, '0'));
     const staged: Promise<unknown>[] = [];
     const parts: WrittenPart[] = [];
-    return async (part, number, isLast) => {
+    const send: Upload['send'] = async (part, number, isLast) => {
       const transactionalContentMD5 = md5(part);
       parts.push({ bytes: part.length, md5: transactionalContentMD5.toString('base64') });
       const stage = async (abortSignal: AbortSignal): Promise<void> => {
@@ -88,6 +88,7 @@ class AzureBucket implements Bucket {
         () => parts,
       );
     };
+    return { send };
   }
 
   async read(name: string, from: Position | null, abortSignal: AbortSignal): Promise<Download> {

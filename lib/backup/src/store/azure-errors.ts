@@ -6,9 +6,11 @@ import {
   type Cause,
   DAMAGED,
   NO_OBJECT,
+  storeFailure,
   THROTTLED,
   UPLOAD_LOST,
 } from './causes.ts';
+import type { StoreError } from './store.ts';
 
 const REJECTED: Cause = [
   'STORE_CREDENTIALS',
@@ -48,11 +50,11 @@ const CAUSES: Readonly<Record<string, Cause>> = {
   ENOTFOUND: ['STORE_UNAVAILABLE', 'the host name cannot be resolved; check the account name'],
 };
 
-export function explainAzure(error: unknown): Cause {
+export function azureFailure(what: string, error: unknown): StoreError {
   const { statusCode, details } = error as {
     statusCode?: number;
     details?: { errorCode?: string };
   };
   const code = details?.errorCode ?? codeOf(error);
-  return CAUSES[code] ?? byStatus(statusCode) ?? byConnection(code);
+  return storeFailure(what, CAUSES[code] ?? byStatus(statusCode) ?? byConnection(code), error);
 }

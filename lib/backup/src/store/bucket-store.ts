@@ -1,6 +1,6 @@
-/** A store in Azure Blob Storage or Google Cloud Storage. */
+/** A store in S3, Azure Blob Storage or Google Cloud Storage. */
 
-import { codeOf, messageOf } from '@radondb/runtime';
+import { codeOf, timeoutSignal } from '@radondb/runtime';
 import type { Bucket, Finish, Page, Query, Request } from './bucket.ts';
 import { download } from './download.ts';
 import { sendParts } from './parts.ts';
@@ -17,19 +17,20 @@ import {
   type StoreOptions,
 } from './store.ts';
 import { chunksOf, within } from './time-limit.ts';
-import { commit, consistsOf, writtenPart } from './written.ts';
+import { consistsOf, writtenPart } from './written.ts';
 
-/** The SDKs do not report an idle upload, so one gets another idle timeout for this many bytes. */
+/** If the SDK cannot detect an idle upload, one gets another idle timeout for this many bytes. */
 const BYTES_PER_TIMEOUT = 2 * 1024 ** 2;
+const ABORT_MS = 5_000;
 
-export class BucketStore implements Store {
+export class BucketStore<Token> implements Store {
   readonly description: string;
-  readonly #bucket: Bucket;
+  readonly #bucket: Bucket<Token>;
   readonly #prefix: string;
   readonly #repeater: Repeater;
   readonly #idleMs: number;
 
-  constructor(bucket: Bucket, prefix: string | undefined, options: StoreOptions) {
+  constructor(bucket: Bucket<Token>, prefix: string | undefined, options: StoreOptions) {
     this.#bucket = bucket;
     this.#prefix = asFolder(prefix ?? '');
     this.#repeater = new Repeater(options);
@@ -44,15 +45,7 @@ export class BucketStore implements Store {
   async put(key: string, body: Uint8Array | Chunks, call: PutCall = {}): Promise<void> {
     const name = this.#prefix + key;
     const request = this.#requests('write', key, call);
-    const finish: Finish = (send, bytes, parts) =>
-      commit(
-        (onAttempt) =>
-          request((signal) => {
-            onAttempt();
-            return send(signal);
-          }, bytes),
-        () => consistsOf(this.get(key, call), parts()),
-      );
+    const finish = this.#finish(key, call);
     const write = (whole: Buffer): Promise<void> =>
       finish(
         (signal) => this.#bucket.write(name, whole, signal),
@@ -62,25 +55,34 @@ export class BucketStore implements Store {
     if (body instanceof Uint8Array)
       return await write(Buffer.from(body.buffer, body.byteOffset, body.length));
     const upload = this.#bucket.upload(name, request, finish);
-    await sendParts(
-      body,
-      this.#bucket.partBytes(call.maxBytes ?? 0),
-      (part, number, isLast) =>
-        isLast && number === 1 ? write(part) : upload(part, number, isLast),
-      call.buffers,
-    );
+    const send = (part: Buffer, number: number, isLast: boolean): Promise<void> =>
+      isLast && number === 1 ? write(part) : upload.send(part, number, isLast);
+    try {
+      await sendParts(body, this.#bucket.partBytes(call.maxBytes ?? 0), send, call.buffers);
+    } catch (error) {
+      // If this fails too, discardUnfinished frees the parts later.
+      const briefly = { signal: timeoutSignal(ABORT_MS) };
+      await upload.abort?.(this.#requests('abort the upload of', key, briefly)).catch(() => {});
+      throw error;
+    }
   }
 
   get(key: string, call: StoreCall = {}): Chunks {
     const request = this.#requests('read', key, call);
+    const failure = (cause: unknown): StoreError => this.#failure('read', key, cause);
     return download(
       async (from) => {
         const response = await request((signal) =>
           this.#bucket.read(this.#prefix + key, from, signal),
         );
+        if (response.ignoresRange) {
+          response.body.destroy();
+          throw failure(new Error('The store ignored the range of a resumed download'));
+        }
+        if (this.#bucket.hasIdleTimeout) return response;
         return { ...response, body: chunksOf(response.body, this.#idleMs, call.signal) };
       },
-      (cause) => this.#failure('read', key, cause),
+      failure,
       call.signal,
     );
   }
@@ -116,18 +118,54 @@ export class BucketStore implements Store {
     }
   }
 
-  /** Both services discard the parts of an unfinished upload after a week. */
-  async discardUnfinished(): Promise<void> {}
+  async discardUnfinished(key: string, call: StoreCall = {}): Promise<void> {
+    const listRequest = this.#requests('list the uploads of', key, call);
+    const abortRequest = this.#requests('abort the upload of', key, call);
+    await this.#bucket.discardUnfinished?.(this.#prefix + key, listRequest, abortRequest);
+  }
 
-  /** The connections belong to the SDKs, and idle ones do not keep the process alive. */
-  close(): void {}
+  async lockDays({ signal }: StoreCall): Promise<number | undefined> {
+    return await this.#bucket.lockDays?.(signal);
+  }
 
-  async *#pages(folder: string, more: Partial<Query>, call: StoreCall): AsyncIterable<Page> {
+  close(): void {
+    this.#bucket.close?.();
+  }
+
+  /**
+   * A locked bucket refuses to repeat the request that makes an object appear, if an earlier attempt
+   * has succeeded without an answer. The write is then complete.
+   */
+  #finish(key: string, call: StoreCall): Finish {
+    const request = this.#requests('write', key, call);
+    return async (send, bytes, parts) => {
+      let attempts = 0;
+      try {
+        await request((signal) => {
+          attempts += 1;
+          return send(signal);
+        }, bytes);
+      } catch (error) {
+        if (attempts < 2 || codeOf(error) !== 'STORE_DENIED') throw error;
+        // An outage during the look-up must not become a permanent failure.
+        const isOurs = await consistsOf(this.get(key, call), parts()).catch((cause: unknown) => {
+          throw isNotFound(cause) || codeOf(cause) === 'STORE_DENIED' ? error : cause;
+        });
+        if (!isOurs) throw error;
+      }
+    };
+  }
+
+  async *#pages(
+    folder: string,
+    more: Partial<Query<Token>>,
+    call: StoreCall,
+  ): AsyncIterable<Page<Token>> {
     const request = this.#requests('list', folder, call);
-    let token: string | undefined;
+    let token: Token | undefined;
     do {
       const query = { ...more, prefix: this.#prefix + folder, token };
-      const page: Page = await request((signal) => this.#bucket.list(query, signal));
+      const page: Page<Token> = await request((signal) => this.#bucket.list(query, signal));
       yield page;
       ({ token } = page);
     } while (token);
@@ -136,20 +174,17 @@ export class BucketStore implements Store {
   #requests(verb: string, key: string, { signal }: StoreCall): Request {
     return (send, bytes = 0) =>
       this.#repeater.run(
-        () => within(this.#idleMs * (1 + bytes / BYTES_PER_TIMEOUT), signal, send),
+        () =>
+          this.#bucket.hasIdleTimeout
+            ? send(signal ?? new AbortController().signal)
+            : within(this.#idleMs * (1 + bytes / BYTES_PER_TIMEOUT), signal, send),
         (cause) => this.#failure(verb, key, cause),
         signal,
       );
   }
 
-  /** The SDK's error is not kept as the cause, because it refers to the signed request. */
   #failure(verb: string, key: string, error: unknown): StoreError {
     if (error instanceof StoreError) return error;
-    const [code, reason] = this.#bucket.explain(error);
-    // The query of a URL can hold a SAS token or the ID of an upload session.
-    const [line = ''] = messageOf(error).replaceAll(/\?\S+/g, '').split('\n', 1);
-    const detail = line.trim() || codeOf(error);
-    const what = `${verb} ${this.description}/${key}`;
-    return new StoreError(code, `Cannot ${what}: ${reason}${detail && ` (${detail})`}`);
+    return this.#bucket.failure(`${verb} ${this.description}/${key}`, error);
   }
 }

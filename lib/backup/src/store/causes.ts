@@ -1,5 +1,6 @@
 /** The causes of failure that all object stores share. */
-import type { StoreErrorCode } from './store.ts';
+import { codeOf, messageOf } from '@radondb/runtime';
+import { StoreError, type StoreErrorCode } from './store.ts';
 
 export type Cause = readonly [code: StoreErrorCode, reason: string];
 
@@ -9,6 +10,14 @@ export const FULL: Cause = ['STORE_FULL', 'the store is full or its quota is exh
 export const THROTTLED: Cause = ['STORE_UNAVAILABLE', 'the store is throttling requests'];
 export const DAMAGED: Cause = ['STORE_UNAVAILABLE', 'the data was damaged in transit'];
 export const UPLOAD_LOST: Cause = ['STORE_UNAVAILABLE', 'the upload was aborted in the store'];
+
+/** The SDK's error is not kept as the cause, because it refers to the signed request. */
+export function storeFailure(what: string, [code, reason]: Cause, error: unknown): StoreError {
+  // The query of a URL can hold a SAS token or the ID of an upload session.
+  const [line = ''] = messageOf(error).replaceAll(/\?\S+/g, '').split('\n', 1);
+  const detail = line.trim() || codeOf(error);
+  return new StoreError(code, `Cannot ${what}: ${reason}${detail && ` (${detail})`}`);
+}
 
 export function byStatus(status: number | undefined): Cause | null {
   if (status === undefined || status < 300) return null;

@@ -1,13 +1,8 @@
-import type { Position } from './bucket.ts';
+import type { Download, Position } from './bucket.ts';
 import { ATTEMPTS } from './repeater.ts';
 import type { Chunks, StoreError } from './store.ts';
 
-interface Response {
-  readonly body: Chunks;
-  /** The length of this body. Some S3-compatible services do not send it. */
-  readonly bytes: number | undefined;
-  readonly version: string;
-}
+type Response = Omit<Download, 'body'> & { readonly body: Chunks };
 
 /**
  * Reads an object, and continues where it stopped if a response breaks or ends early. All responses

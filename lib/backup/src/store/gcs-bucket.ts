@@ -15,7 +15,7 @@ import {
 } from './bucket.ts';
 import { BucketStore } from './bucket-store.ts';
 import { gcsClients } from './gcs-client.ts';
-import { explainGcs, missing } from './gcs-errors.ts';
+import { gcsFailure, missing } from './gcs-errors.ts';
 import { credentialsOf } from './secrets.ts';
 import type { Store, StoreOptions } from './store.ts';
 
@@ -41,7 +41,7 @@ interface Listing {
 
 class GcsBucket implements Bucket {
   readonly url: string;
-  readonly explain = explainGcs;
+  readonly failure = gcsFailure;
   keepsVersions = false;
   readonly #name: string;
   readonly #client: () => Promise<Storage>;
@@ -80,9 +80,11 @@ class GcsBucket implements Bucket {
       await request((signal) => this.#sendPart(part, place, signal), part.length);
       offset += part.length;
     };
-    return (part, _number, isLast) => {
-      previous = previous.then(() => send(part, isLast));
-      return previous;
+    return {
+      send: (part, _number, isLast) => {
+        previous = previous.then(() => send(part, isLast));
+        return previous;
+      },
     };
   }
 

@@ -7,8 +7,10 @@ import {
   DAMAGED,
   NO_BUCKET,
   NO_OBJECT,
+  storeFailure,
   UPLOAD_LOST,
 } from './causes.ts';
+import type { StoreError } from './store.ts';
 
 const CAUSES: readonly (readonly [status: number, message: RegExp, Cause])[] = [
   [400, /MD5/i, DAMAGED],
@@ -33,11 +35,11 @@ export function missing(what: 'object' | 'upload'): (error: unknown) => never {
   };
 }
 
-export function explainGcs(error: unknown): Cause {
+export function gcsFailure(what: string, error: unknown): StoreError {
   const { code, status = code } = error as { code?: unknown; status?: unknown };
-  if (typeof status !== 'number') return byConnection(codeOf(error));
+  if (typeof status !== 'number') return storeFailure(what, byConnection(codeOf(error)), error);
   const message = messageOf(error);
   const known = CAUSES.find(([it, pattern]) => it === status && pattern.test(message))?.[2];
   const absent = status === 404 ? (MISSING.get(error as object) ?? NO_BUCKET) : null;
-  return known ?? absent ?? byStatus(status) ?? byConnection('');
+  return storeFailure(what, known ?? absent ?? byStatus(status) ?? byConnection(''), error);
 }

@@ -22,7 +22,7 @@ export async function openStore(
     return await openPastS3Store(settings.s3, access, { ...options, asOf });
   }
   if (settings.s3 !== undefined) {
-    const { openS3Store } = await import('./s3-store.ts');
+    const { openS3Store } = await import('./s3-bucket.ts');
     return await openS3Store(settings.s3, access, options);
   }
   if (settings.azure !== undefined) {

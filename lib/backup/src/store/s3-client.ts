@@ -32,7 +32,7 @@ export async function createS3Client(
     // Many compatible stores reject the SDK's default checksums. Uploads send Content-MD5.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
-    // S3Store repeats requests itself, because it must also outlast a rotation of credentials.
+    // The store repeats requests itself, because it must also outlast a rotation of credentials.
     maxAttempts: 1,
     requestHandler: {
       connectionTimeout: Math.min(CONNECT_MS, idleTimeoutMs),

@@ -1,7 +1,6 @@
 /** Recognizes an object as the result of a write whose answer was lost. */
 import { createHash } from 'node:crypto';
-import { codeOf } from '@radondb/runtime';
-import { type Chunks, isNotFound } from './store.ts';
+import type { Chunks } from './store.ts';
 
 /** Uploads compute these digests anyway. */
 export interface WrittenPart {
@@ -33,28 +32,4 @@ export async function consistsOf(stored: Chunks, parts: readonly WrittenPart[]):
     }
   }
   return left.length === 0;
-}
-
-/**
- * Runs the request that makes an object appear. A locked bucket refuses its repetition if an earlier
- * attempt has succeeded without an answer, and the write is then complete.
- * @param request sends with repetitions, and calls `onAttempt` before each attempt
- */
-export async function commit(
-  request: (onAttempt: () => void) => Promise<unknown>,
-  isStored: () => Promise<boolean>,
-): Promise<void> {
-  let attempts = 0;
-  try {
-    await request(() => {
-      attempts += 1;
-    });
-  } catch (error) {
-    if (attempts < 2 || codeOf(error) !== 'STORE_DENIED') throw error;
-    // An outage during the look-up must not become a permanent failure.
-    const isOurs = await isStored().catch((cause: unknown) => {
-      throw isNotFound(cause) || codeOf(cause) === 'STORE_DENIED' ? error : cause;
-    });
-    if (!isOurs) throw error;
-  }
 }
