@@ -20,8 +20,9 @@ import {
   BINLOG_INDEX,
   BinlogEventReader,
   commitUsOf,
-  EVENT_TYPE,
   type EventPicker,
+  isGtidEvent,
+  MAGIC_BYTES,
   pickEvents,
   readLogIndex,
   readPreviousGtids,
@@ -54,8 +55,6 @@ export type Start = GtidSet | number;
 
 const PURGED = "it is no longer in the primary's binary log";
 const NOT_ARCHIVED = `${PURGED}, and the archive does not have it`;
-/** `pickEvents` skips the magic number, so a later read starts this much before its position. */
-const MAGIC_BYTES = 4;
 
 export class History {
   /** The transactions that have been read, and those before them. Files that overlap repeat some. */
@@ -119,6 +118,7 @@ export class History {
   async #readFiles(files: readonly string[]): Promise<void> {
     const { signal, report } = this.#place;
     for (const [index, file] of files.entries()) {
+      // `pickEvents` skips the magic number, so a later read starts before its position.
       const start = file === this.#end.file ? this.#end.position - MAGIC_BYTES : 0;
       const { size } = await stat(file);
       const stream = createReadStream(file, { signal, start, highWaterMark: 256 * 1024 });
@@ -213,8 +213,6 @@ function startIn(spans: readonly Span[], start: Start): GtidSet {
 async function firstCommitUs(file: string): Promise<number> {
   const reader = new BinlogEventReader(file);
   for await (const chunk of createReadStream(file))
-    for (const event of reader.push(chunk))
-      if (event.type === EVENT_TYPE.GTID || event.type === EVENT_TYPE.GTID_TAGGED)
-        return commitUsOf(event);
+    for (const event of reader.push(chunk)) if (isGtidEvent(event.type)) return commitUsOf(event);
   return Number.POSITIVE_INFINITY;
 }

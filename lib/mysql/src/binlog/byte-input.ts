@@ -1,4 +1,6 @@
-/** A position in a stream of bytes. It keeps only the bytes from that position on. */
+import { type EventHeader, HEADER_BYTES, readHeader } from './event-types.ts';
+
+/** A position in a stream of binlog events. It keeps only the bytes from that position on. */
 export class ByteInput {
   bytes: Buffer = Buffer.alloc(0);
   /** The position in `bytes`. Moving it beyond them skips bytes that have not arrived yet. */
@@ -47,6 +49,16 @@ export class ByteInput {
   /** The next bytes, which `need` has provided. The position stays. */
   peek(count: number): Buffer {
     return this.bytes.subarray(this.at, this.at + count);
+  }
+
+  /**
+   * The header of the next event, which `fill` has provided. The position stays.
+   * @throws RangeError if the size in the header cannot be right
+   */
+  header(checksumBytes = 0): EventHeader {
+    const header = readHeader(this.bytes, this.at);
+    if (header.size < HEADER_BYTES + checksumBytes) throw new RangeError('an event is too short');
+    return header;
   }
 
   /** The bytes up to a position, as they arrive. */

@@ -2,12 +2,15 @@
  * Reads the statements of a binlog, and counts the row changes of chosen tables. Its memory depends
  * on neither the size of a transaction nor that of a row. It does not verify checksums.
  */
-import { pipeline } from 'node:stream/promises';
-import { createZstdDecompress, zstdDecompressSync } from 'node:zlib';
-import { codeOf } from '@radondb/runtime';
 import { ByteInput } from './byte-input.ts';
-import { CHECKSUM_BYTES, EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
-import { compressedPart, lengthEncoded } from './payload.ts';
+import {
+  CHECKSUM_BYTES,
+  EVENT_TYPE,
+  HEADER_BYTES,
+  isGtidEvent,
+  MAGIC_BYTES,
+} from './event-types.ts';
+import { lengthEncoded, unpackPayload } from './payload.ts';
 import { type ColumnSize, decodeTableMap, type TableMap } from './table-map.ts';
 
 export interface RowChange {
@@ -55,11 +58,8 @@ const KINDS: Readonly<Record<number, RowChange['kind']>> = {
   [EVENT_TYPE.PARTIAL_UPDATE_ROWS]: 'UPDATE',
   [EVENT_TYPE.DELETE_ROWS]: 'DELETE',
 };
-const MAGIC_BYTES = 4;
 /** Enough for everything in an event that comes before its rows, or for a statement's beginning. */
 const HEAD_BYTES = 0x1_04_00;
-/** A stream costs more than unpacking a transaction of this size at once. */
-const SMALL_PAYLOAD_BYTES = 1024 ** 2;
 
 /** Reads to the end of `binlog`. @throws RangeError if an event is malformed */
 export async function readChanges(
@@ -74,9 +74,8 @@ export async function readChanges(
 async function readEvents(input: ByteInput, listener: ChangeListener, first = 0): Promise<void> {
   const stream = { input, listener, tables: new Map(), offset: first, checksumBytes: 0 };
   while (input.has(HEADER_BYTES) || (await input.fill(HEADER_BYTES))) {
-    const { type, size } = readHeader(input.bytes, input.at);
-    if (size < HEADER_BYTES + stream.checksumBytes) throw new RangeError('an event is too short');
-    if (type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED) stream.offset = input.position;
+    const { type, size } = input.header(stream.checksumBytes);
+    if (isGtidEvent(type)) stream.offset = input.position;
     const next = input.position + size;
     const end = next - stream.checksumBytes;
     input.at += HEADER_BYTES;
@@ -101,7 +100,7 @@ function readEvent(stream: EventStream, event: OpenEvent): Promise<void> | null 
   }
   if (rows === undefined) return null;
   if (type === EVENT_TYPE.TRANSACTION_PAYLOAD)
-    return unpack(input, event, (events) => readEvents(events, listener, offset));
+    return readEvents(new ByteInput(unpackPayload(input, event.end)), listener, offset);
   if (type === EVENT_TYPE.TABLE_MAP) {
     const map = decodeTableMap(head);
     if (rows.isWanted(map.schema, map.table)) tables.set(tableIdOf(head), map);
@@ -117,24 +116,6 @@ function readEvent(stream: EventStream, event: OpenEvent): Promise<void> | null 
 
 function tableIdOf(body: Buffer): number {
   return body.readUIntLE(0, 6);
-}
-
-async function unpack(
-  input: ByteInput,
-  { head, end }: OpenEvent,
-  read: (events: ByteInput) => Promise<void>,
-): Promise<void> {
-  const { isZstd, begin, unpackedBytes } = compressedPart(head, 0);
-  const isSmall = input.position + head.length === end && unpackedBytes <= SMALL_PAYLOAD_BYTES;
-  input.at += begin;
-  try {
-    if (!isZstd) await read(new ByteInput(input.until(end)));
-    else if (isSmall) await read(new ByteInput([zstdDecompressSync(head.subarray(begin))]));
-    else await pipeline(input.until(end), createZstdDecompress(), (it) => read(new ByteInput(it)));
-  } catch (cause) {
-    if (!/^(ZSTD|Z)_/.test(codeOf(cause))) throw cause;
-    throw new RangeError('a compressed transaction cannot be unpacked', { cause });
-  }
 }
 
 /** An event does not say how many rows it has, so this steps over every value. */

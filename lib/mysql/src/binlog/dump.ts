@@ -1,11 +1,16 @@
 /** Reads the binlog of a running server over the replication protocol. */
-import { Readable } from 'node:stream';
-import { crc32, createZstdDecompress } from 'node:zlib';
+import { crc32 } from 'node:zlib';
 import { formatGtidSet, type Gtid, type GtidSet } from '@radondb/api/gtid';
 import { ByteInput } from './byte-input.ts';
-import { CHECKSUM_BYTES, EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
-import { decodeGtid, decodeTaggedGtid } from './gtid-events.ts';
-import { compressedPart } from './payload.ts';
+import {
+  CHECKSUM_BYTES,
+  EVENT_TYPE,
+  HEADER_BYTES,
+  isGtidEvent,
+  readHeader,
+} from './event-types.ts';
+import { decodeGtidEvent } from './gtid-events.ts';
+import { unpackPayload } from './payload.ts';
 
 export interface DumpedEvent {
   readonly type: number;
@@ -99,20 +104,16 @@ export async function* dumpedEvents(replies: AsyncIterable<Buffer>): AsyncGenera
     if (checksumBytes > 0 && crc32(event.subarray(0, end)) !== event.readUInt32LE(end))
       throw new RangeError('an event has a wrong checksum');
     const body = event.subarray(HEADER_BYTES, end);
-    if (type === EVENT_TYPE.GTID) yield { type, body, gtid: decodeGtid(body) };
-    else if (type === EVENT_TYPE.GTID_TAGGED) yield { type, body, gtid: decodeTaggedGtid(body) };
+    if (isGtidEvent(type)) yield { type, body, gtid: decodeGtidEvent(type, body) };
     else if (type === EVENT_TYPE.TRANSACTION_PAYLOAD) yield* unpack(body);
     else yield { type, body };
   }
 }
 
 async function* unpack(payload: Buffer): AsyncGenerator<DumpedEvent> {
-  const { isZstd, begin } = compressedPart(payload, 0);
-  const packed = [payload.subarray(begin)];
-  const input = new ByteInput(isZstd ? Readable.from(packed).pipe(createZstdDecompress()) : packed);
+  const input = new ByteInput(unpackPayload(new ByteInput([payload]), payload.length));
   while (await input.fill(HEADER_BYTES)) {
-    const { type, size } = readHeader(input.bytes, input.at);
-    if (size < HEADER_BYTES) throw new RangeError('an event is too short');
+    const { type, size } = input.header();
     const pieces: Buffer[] = [];
     for await (const piece of input.until(input.position + size)) pieces.push(piece);
     yield { type, body: Buffer.concat(pieces).subarray(HEADER_BYTES) };

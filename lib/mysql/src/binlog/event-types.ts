@@ -27,6 +27,13 @@ export const EVENT_TYPE = Object.freeze({
   GTID_TAGGED: 42,
 });
 
+/** Whether an event of this type begins a transaction that has a GTID. */
+export function isGtidEvent(type: number): boolean {
+  return type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED;
+}
+
+/** The first event of a file begins after its magic number. */
+export const MAGIC_BYTES = 4;
 export const HEADER_BYTES = 19;
 export const CHECKSUM_BYTES = 4;
 /** In the flags of a format description: the server has the file open, or died with it open. */

@@ -1,8 +1,14 @@
 import { type Gtid, type GtidSet, GtidSetBuilder } from '@radondb/api/gtid';
+import { EVENT_TYPE } from './event-types.ts';
 import { VarlenReader } from './varlen.ts';
 
 /** A set with tags is marked by this format number in the first and the last byte of its count. */
 const TAGGED_FORMAT = 1n;
+
+/** The GTID in an event for which `isGtidEvent` is true. */
+export function decodeGtidEvent(type: number, body: Buffer): Gtid {
+  return type === EVENT_TYPE.GTID ? decodeGtid(body) : decodeTaggedGtid(body);
+}
 
 /** Gtid_log_event (33): flags, 16 bytes of uuid, number. */
 export function decodeGtid(body: Buffer): Gtid {

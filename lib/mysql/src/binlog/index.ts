@@ -9,7 +9,7 @@ export { commitUsOf, transactionLengthOf } from './commit-time.ts';
 export * from './dump.ts';
 export { BinlogCorruptError, BinlogEncryptedError } from './errors.ts';
 export * from './event-reader.ts';
-export { EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
+export { EVENT_TYPE, HEADER_BYTES, isGtidEvent, MAGIC_BYTES, readHeader } from './event-types.ts';
 export * from './file-head.ts';
 export * from './gtid-events.ts';
 export * from './log-index.ts';

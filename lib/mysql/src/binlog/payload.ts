@@ -1,6 +1,8 @@
 import type { FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
-import { createZstdDecompress } from 'node:zlib';
+import { createZstdDecompress, zstdDecompressSync } from 'node:zlib';
+import { codeOf } from '@radondb/runtime';
+import type { ByteInput } from './byte-input.ts';
 import { CHECKSUM_BYTES, EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
 import type { BinlogTransaction } from './transactions.ts';
 import { decodeXaPrepare, type XaChange } from './xa.ts';
@@ -13,6 +15,39 @@ const XA_PREPARE_BYTES = HEADER_BYTES + 13 + 128;
 /** Enough for the events before the payload, and for the payload's header fields. */
 const BEFORE_BYTES = 4_096;
 const READ_BYTES = 64 * 1024;
+const MAX_FIELDS_BYTES = 64;
+/** A stream costs more than unpacking a transaction of this size at once. */
+const SMALL_PAYLOAD_BYTES = 1024 ** 2;
+
+/**
+ * Yields the bytes of the events inside a compressed transaction, which have no checksums.
+ * @param input is at the body of the payload event, which ends at the position `end`
+ * @throws RangeError if the payload is malformed
+ */
+export async function* unpackPayload(input: ByteInput, end: number): AsyncGenerator<Buffer> {
+  const fieldsBytes = Math.min(end - input.position, MAX_FIELDS_BYTES);
+  await input.need(fieldsBytes);
+  const { isZstd, begin, unpackedBytes } = compressedPart(input.peek(fieldsBytes), 0);
+  input.at += begin;
+  if (!isZstd) return yield* input.until(end);
+  const packedBytes = end - input.position;
+  try {
+    if (unpackedBytes <= SMALL_PAYLOAD_BYTES && input.has(packedBytes)) {
+      yield zstdDecompressSync(input.peek(packedBytes));
+      input.position = end;
+    } else {
+      const events = createZstdDecompress();
+      const feeding = pipeline(input.until(end), events);
+      // A failure also ends `events`, whose reader reports it.
+      feeding.catch(() => {});
+      yield* events;
+      await feeding;
+    }
+  } catch (cause) {
+    if (!/^(ZSTD|Z)_/.test(codeOf(cause))) throw cause;
+    throw new RangeError('a compressed transaction cannot be unpacked', { cause });
+  }
+}
 
 /**
  * Returns the XA state change of a compressed transaction, or null if it has none.
@@ -52,7 +87,7 @@ async function* readRange(handle: FileHandle, start: number, end: number): Async
   }
 }
 
-export function compressedPart(
+function compressedPart(
   bytes: Buffer,
   fields: number,
 ): { readonly isZstd: boolean; readonly begin: number; readonly unpackedBytes: number } {

@@ -1,12 +1,17 @@
 /** Reads chosen transactions of a binlog file in full, and only the DDL of the others. */
-import { pipeline } from 'node:stream/promises';
-import { crc32, createZstdDecompress } from 'node:zlib';
+import { crc32 } from 'node:zlib';
 import type { Gtid } from '@radondb/api/gtid';
 import { ByteInput } from './byte-input.ts';
 import { commitUsOf, transactionLengthOf } from './commit-time.ts';
-import { CHECKSUM_BYTES, EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
-import { decodeGtid, decodeTaggedGtid } from './gtid-events.ts';
-import { compressedPart } from './payload.ts';
+import {
+  CHECKSUM_BYTES,
+  EVENT_TYPE,
+  HEADER_BYTES,
+  isGtidEvent,
+  MAGIC_BYTES,
+} from './event-types.ts';
+import { decodeGtidEvent } from './gtid-events.ts';
+import { unpackPayload } from './payload.ts';
 import { queryLayout } from './query-event.ts';
 
 export interface EventPicker {
@@ -20,9 +25,6 @@ export interface EventPicker {
   /** The statement that another transaction begins with, unless that is BEGIN. */
   onStatement(gtid: Gtid, schema: string, text: string): void;
 }
-
-const MAGIC_BYTES = 4;
-const PAYLOAD_HEAD_BYTES = 64;
 
 /**
  * The file must have checksums, and may end inside a transaction that is not picked.
@@ -39,15 +41,15 @@ export async function pickEvents(
   input.at = MAGIC_BYTES;
   let other: { readonly gtid: Gtid; readonly end: number } | null = null;
   while (input.has(HEADER_BYTES) || (await input.fill(HEADER_BYTES))) {
-    const { type, size } = headerAt(input);
+    const { type, size } = input.header();
     const start = input.position;
-    const isGtid = type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED;
+    const isGtid = isGtidEvent(type);
     const isRead = isGtid || type === EVENT_TYPE.QUERY;
     if (isRead && !input.has(size) && !(await input.fill(size))) break;
     const body = input.bytes.subarray(input.at + HEADER_BYTES, input.at + size - CHECKSUM_BYTES);
     input.at += size;
     if (isGtid) {
-      const gtid = gtidOf(type, body);
+      const gtid = decodeGtidEvent(type, body);
       const end = start + transactionLengthOf({ type, body });
       if (end > length) break;
       other = { gtid, end };
@@ -72,20 +74,10 @@ export function readStatement(body: Buffer): { schema: string; text: string } {
   return { schema, text: body.toString('utf8', statementStart) };
 }
 
-function gtidOf(type: number, body: Buffer): Gtid {
-  return type === EVENT_TYPE.GTID ? decodeGtid(body) : decodeTaggedGtid(body);
-}
-
-function headerAt(input: ByteInput): { type: number; size: number } {
-  const header = readHeader(input.bytes, input.at);
-  if (header.size < HEADER_BYTES) throw new RangeError('an event is too short');
-  return header;
-}
-
 async function readPicked(input: ByteInput, end: number, picker: EventPicker): Promise<void> {
   while (input.position < end) {
     await input.need(HEADER_BYTES);
-    const { type, size } = headerAt(input);
+    const { type, size } = input.header();
     if (
       type !== EVENT_TYPE.TRANSACTION_PAYLOAD &&
       size <= picker.maxEventBytes &&
@@ -95,7 +87,7 @@ async function readPicked(input: ByteInput, end: number, picker: EventPicker): P
       continue;
     }
     const event = verified(input, size);
-    if (type === EVENT_TYPE.TRANSACTION_PAYLOAD) await unpack(new ByteInput(event), size, picker);
+    if (type === EVENT_TYPE.TRANSACTION_PAYLOAD) await readPayload(event, size, picker);
     else await picker.onEvent(type, await bodyOf(event, size, picker));
     // The checksum follows the last byte that was needed.
     await event.next();
@@ -135,18 +127,17 @@ async function bodyOf(
   return pieces && Buffer.concat(pieces).subarray(HEADER_BYTES);
 }
 
-async function unpack(payload: ByteInput, size: number, picker: EventPicker): Promise<void> {
-  await payload.fill(PAYLOAD_HEAD_BYTES);
-  const { isZstd, begin } = compressedPart(payload.bytes, HEADER_BYTES);
-  payload.at = begin;
-  const read = async (events: AsyncIterable<Buffer>): Promise<void> => {
-    const input = new ByteInput(events);
-    while (await input.fill(HEADER_BYTES)) {
-      const inner = headerAt(input);
-      const event = input.until(input.position + inner.size);
-      await picker.onEvent(inner.type, await bodyOf(event, inner.size, picker));
-    }
-  };
-  const packed = payload.until(size - CHECKSUM_BYTES);
-  await (isZstd ? pipeline(packed, createZstdDecompress(), read) : read(packed));
+async function readPayload(
+  event: AsyncIterable<Buffer>,
+  size: number,
+  picker: EventPicker,
+): Promise<void> {
+  const payload = new ByteInput(event);
+  payload.at = HEADER_BYTES;
+  const input = new ByteInput(unpackPayload(payload, size - CHECKSUM_BYTES));
+  while (await input.fill(HEADER_BYTES)) {
+    const inner = input.header();
+    const pieces = input.until(input.position + inner.size);
+    await picker.onEvent(inner.type, await bodyOf(pieces, inner.size, picker));
+  }
 }

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { collectGtids } from '@radondb/api/gtid';
 import * as fc from 'fast-check';
-import { encodeGtidSet } from '../../src/binlog/dump.ts';
-import { EVENT_TYPE } from '../../src/binlog/event-types.ts';
+import { dumpedEvents, encodeGtidSet } from '../../src/binlog/dump.ts';
+import { EVENT_TYPE, MAGIC_BYTES } from '../../src/binlog/event-types.ts';
 import { decodePreviousGtids } from '../../src/binlog/gtid-events.ts';
 import { readChangedRows } from '../../src/binlog/row-images.ts';
+import { LogBuilder } from './log-builder.ts';
 
 const SEEDED = { seed: 38, numRuns: 300 };
 const INT = { bytes: 4, lengthBytes: 0, isJson: false };
@@ -46,4 +48,16 @@ test('any bytes give rows or a RangeError', async () => {
     }
   });
   await fc.assert(property, SEEDED);
+});
+
+test('a compressed transaction that cannot be unpacked is a RangeError', async () => {
+  const endOfFields = '\0';
+  const payload = Buffer.from(`${endOfFields}this is not zstd`);
+  const format = new LogBuilder().format({ closed: true }).bytes.subarray(MAGIC_BYTES);
+  const event = new LogBuilder().event(EVENT_TYPE.TRANSACTION_PAYLOAD, payload).bytes;
+  const replies = Readable.from([format, event.subarray(MAGIC_BYTES)]);
+  await assert.rejects(Array.fromAsync(dumpedEvents(replies)), {
+    name: 'RangeError',
+    message: 'a compressed transaction cannot be unpacked',
+  });
 });
