@@ -1,6 +1,6 @@
 /** Reaches a cluster's primary or replicas as the application account, locally or in Kubernetes. */
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Login } from '@radondb/api';
@@ -59,7 +59,7 @@ async function forwarded(
   { ca, ...login }: Account,
   work: (login: Login) => Promise<void>,
 ): Promise<void> {
-  const forwarding = await forwardPort(access, target);
+  await using forwarding = await forwardPort(access, target);
   try {
     const { host, port } = forwarding;
     await withCaFile(context, ca, (caFile) => work({ ...login, host, port, caFile }));
@@ -67,8 +67,6 @@ async function forwarded(
     // A client only knows that its connection was lost.
     assertForwarded(forwarding);
     throw error;
-  } finally {
-    await forwarding.close();
   }
 }
 
@@ -83,13 +81,9 @@ async function withCaFile(
     );
     return await work(null);
   }
-  const folder = await mkdtemp(join(tmpdir(), 'radondb-'));
-  try {
-    await writeFile(join(folder, 'ca.crt'), ca);
-    await work(join(folder, 'ca.crt'));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'radondb-'));
+  await writeFile(join(folder.path, 'ca.crt'), ca);
+  await work(join(folder.path, 'ca.crt'));
 }
 
 export async function proxyOf(

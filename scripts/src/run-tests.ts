@@ -130,15 +130,13 @@ function withoutFiles(tier: TierName): TierResult {
 }
 
 async function whyNoMysqld(signal: AbortSignal): Promise<string | null> {
-  const printer = createProgressPrinter(process.stdout);
+  using printer = createProgressPrinter(process.stdout);
   try {
     await findMysqld({ env: USER_ENV, onProgress: printer.onProgress, signal });
     return null;
   } catch (error) {
     if (error instanceof ToolMissingError) return error.message;
     throw error;
-  } finally {
-    printer.end();
   }
 }
 

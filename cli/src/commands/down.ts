@@ -96,15 +96,11 @@ async function stopRuntime({ terminal }: Context, layout: DataFolderLayout): Pro
 /** Asks only where somebody can answer: a script that says --delete means it. */
 async function confirm({ terminal }: Context, layout: DataFolderLayout): Promise<void> {
   if (process.stdin.isTTY !== true) return;
-  const questions = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    const answer = await questions.question(
-      `Delete ${layout.root} with all clusters in it? Type yes: `,
-    );
-    if (answer.trim() === 'yes') return;
-  } finally {
-    questions.close();
-  }
+  using questions = createInterface({ input: process.stdin, output: process.stderr });
+  const answer = await questions.question(
+    `Delete ${layout.root} with all clusters in it? Type yes: `,
+  );
+  if (answer.trim() === 'yes') return;
   terminal.err('Nothing was changed.\n');
   throw new ExitError(EXIT.failed);
 }

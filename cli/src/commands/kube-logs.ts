@@ -126,20 +126,16 @@ async function follow(
 ): Promise<void> {
   const waiting: LogEntry[] = [];
   const show = (): void => showEntries(terminal, byTime(waiting.splice(0)), options);
-  const timer = setInterval(show, REORDER_MS);
-  try {
-    await Promise.all(
-      logs.map(async (log) => {
-        for (;;) {
-          await log.read(true, waiting);
-          // Its pod restarts, or the connection was cut.
-          await sleep(AGAIN_AFTER_MS);
-        }
-      }),
-    );
-  } finally {
-    clearInterval(timer);
-  }
+  using _timer = setInterval(show, REORDER_MS);
+  await Promise.all(
+    logs.map(async (log) => {
+      for (;;) {
+        await log.read(true, waiting);
+        // Its pod restarts, or the connection was cut.
+        await sleep(AGAIN_AFTER_MS);
+      }
+    }),
+  );
 }
 
 function byTime(entries: readonly LogEntry[]): readonly LogEntry[] {

@@ -29,25 +29,21 @@ export async function kubeStatus(
 ): Promise<void> {
   const { terminal } = context;
   const { connectKube } = await import('../kube/connect.ts');
-  const access = await connectKube(context, options);
+  using access = await connectKube(context, options);
   const screen = createScreen(terminal);
   let last = '';
-  try {
-    for (;;) {
-      const clusters =
-        name === undefined
-          ? await listClusters(access, options.allNamespaces === true ? null : access.namespace)
-          : [await getCluster(access, name)];
-      const text = await render(access, clusters, { terminal, format: options.output });
-      if (options.watch === true && terminal.isTty && options.output === 'table')
-        screen.show(text.trimEnd().split('\n'));
-      else if (text !== last) terminal.out(text);
-      last = text;
-      if (options.watch !== true) return;
-      await sleep(WATCH_EVERY_MS);
-    }
-  } finally {
-    access.close();
+  for (;;) {
+    const clusters =
+      name === undefined
+        ? await listClusters(access, options.allNamespaces === true ? null : access.namespace)
+        : [await getCluster(access, name)];
+    const text = await render(access, clusters, { terminal, format: options.output });
+    if (options.watch === true && terminal.isTty && options.output === 'table')
+      screen.show(text.trimEnd().split('\n'));
+    else if (text !== last) terminal.out(text);
+    last = text;
+    if (options.watch !== true) return;
+    await sleep(WATCH_EVERY_MS);
   }
 }
 

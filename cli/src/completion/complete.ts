@@ -147,12 +147,8 @@ async function quietly(
   try {
     const { connectKube } = await import('../kube/connect.ts');
     const soon = { ...options, requestTimeout: ANSWER_WITHIN_MS };
-    const access = await connectKube(context, soon, false);
-    try {
-      return await ask(access);
-    } finally {
-      access.close();
-    }
+    using access = await connectKube(context, soon, false);
+    return await ask(access);
   } catch {
     return [];
   }

@@ -35,9 +35,9 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
   const source: PageSource = {
     command: (words) => `${access.command} ${words}${access.place}`,
     scrape: async ({ name: pod }, until) => {
-      const opening =
-        forwardings.get(pod) ?? forwardPort(access, { pod, port: MEMBER_PORTS.metrics });
-      forwardings.set(pod, opening);
+      const opening = forwardings.getOrInsertComputed(pod, () =>
+        forwardPort(access, { pod, port: MEMBER_PORTS.metrics }),
+      );
       const forwarding = await opening;
       return await fetchMetrics(forwarding, until).catch(async (error: unknown) => {
         // The next reading starts afresh, so that it does not report this failure again.

@@ -24,14 +24,10 @@ export async function checkEngines(
       endpoint: 'primary',
     } as const;
     await withEndpoint(context, { ...options, namespace }, target, async (login) => {
-      const connection = await connectToPrimary(login);
-      try {
-        const tables = (await connection.rows(TABLES_OF_DISABLED_ENGINES)).flat();
-        const message = `TablesNotInnodb: ${describeDisabledEngines(nameList(tables))}`;
-        if (tables.length > 0) findings.push(warning(check, message, TABLE_ENGINE_ADVICE));
-      } finally {
-        await connection.end();
-      }
+      await using connection = await connectToPrimary(login);
+      const tables = (await connection.rows(TABLES_OF_DISABLED_ENGINES)).flat();
+      const message = `TablesNotInnodb: ${describeDisabledEngines(nameList(tables))}`;
+      if (tables.length > 0) findings.push(warning(check, message, TABLE_ENGINE_ADVICE));
     }).catch((error: unknown) => {
       const message = `The engines of its tables were not checked: ${messageOf(error)}`;
       findings.push(warning(check, message, 'run the query in docs/guides/table-engines.md'));

@@ -21,9 +21,8 @@ export async function checkRights(access: KubeAccess): Promise<readonly Finding[
   );
   for (const { command, right, verb } of needs) {
     const what = describeRight({ ...right, verbs: [verb] });
-    const answer = asked.get(what) ?? mayI(access, right, verb);
-    asked.set(what, answer);
-    if (!(await answer)) lacking.set(what, (lacking.get(what) ?? new Set()).add(command));
+    const answer = asked.getOrInsertComputed(what, () => mayI(access, right, verb));
+    if (!(await answer)) lacking.getOrInsert(what, new Set()).add(command);
   }
   if (lacking.size === 0) return [ok(CHECK, 'You have permission to use every command here.')];
   return [...lacking].map(([what, commands]) =>

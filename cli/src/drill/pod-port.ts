@@ -15,12 +15,10 @@ export async function withPodPort<T>(
   const { name } = pod.metadata;
   const host = textOf(recordOf(pod['status'])['podIP']);
   if (host === '') throw new ConnectionError(`${name} has no address`);
-  const way = access.isLocal ? null : await forwardPort(access, { pod: name, port });
+  await using way = access.isLocal ? null : await forwardPort(access, { pod: name, port });
   try {
     return await work({ host: way?.host ?? host, port: way?.port ?? port });
   } catch (cause) {
     throw new ConnectionError(way?.failure() ?? `${name}: ${messageOf(cause)}`, { cause });
-  } finally {
-    await way?.close();
   }
 }

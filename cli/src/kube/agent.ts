@@ -51,7 +51,7 @@ export async function withAgent<T>(
   target: MemberTarget,
   work: (members: MemberClient, way: MemberTarget) => Promise<T>,
 ): Promise<T> {
-  const forwarding = access.isLocal
+  await using forwarding = access.isLocal
     ? null
     : await forwardPort(access, { pod: target.member, port: MEMBER_PORTS.api });
   const members = createMemberClient();
@@ -64,6 +64,5 @@ export async function withAgent<T>(
     throw new ConnectionError(forwarding?.failure() ?? error.message, { cause: error });
   } finally {
     members.close();
-    await forwarding?.close();
   }
 }

@@ -23,7 +23,7 @@ import { ConnectionError } from '../exit-codes.ts';
 import { requireRuntime } from '../require-runtime.ts';
 import { isKube, type KubeOptions } from './kube-options.ts';
 
-export interface KubeAccess {
+export interface KubeAccess extends Disposable {
   readonly client: KubeClient;
   readonly transport: Transport;
   /** For what is not plain HTTP: forwarded ports. */
@@ -39,7 +39,6 @@ export interface KubeAccess {
   readonly place: string;
   /** The same for kubectl itself, which knows no data folder. */
   readonly kubectlPlace: string;
-  close(): void;
 }
 
 /**
@@ -79,7 +78,7 @@ export async function connectKube(
     call: { signal: new AbortController().signal, timeoutMs: options.requestTimeout },
     command: context.isPlugin === true ? 'kubectl radondb' : commandName(),
     ...placesOf(context, options, namespace === named),
-    close: () => transport.close(),
+    [Symbol.dispose]: () => transport.close(),
   };
 }
 

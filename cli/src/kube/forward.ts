@@ -8,7 +8,7 @@ import { listen } from '@radondb/runtime/http';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from './connect.ts';
 
-export interface Forwarding {
+export interface Forwarding extends AsyncDisposable {
   readonly host: string;
   readonly port: number;
   /** Why the last connection could not be made; null: none has failed. */
@@ -35,15 +35,11 @@ export async function forwardPort(access: KubeAccess, target: ForwardTarget): Pr
     });
   });
   const port = await listen(server, { host: LOOPBACK, port: 0 });
-  return {
-    host: LOOPBACK,
-    port,
-    failure: () => failure,
-    close: async () => {
-      for (const socket of sockets) socket.destroy();
-      await new Promise((resolve) => server.close(resolve));
-    },
+  const close = async (): Promise<void> => {
+    for (const socket of sockets) socket.destroy();
+    await new Promise((resolve) => server.close(resolve));
   };
+  return { host: LOOPBACK, port, failure: () => failure, close, [Symbol.asyncDispose]: close };
 }
 
 async function connect(

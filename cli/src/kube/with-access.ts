@@ -11,12 +11,10 @@ export async function withAccess<T>(
 ): Promise<T> {
   // Its library takes longer to load than all else, and half of the commands never need it.
   const { connectKube } = await import('./connect.ts');
-  const access = await connectKube(context, options);
+  using access = await connectKube(context, options);
   try {
     return await work(access);
   } catch (error) {
     throw explainKubeError(error);
-  } finally {
-    access.close();
   }
 }

@@ -105,7 +105,7 @@ async function asClient(
   // Loaded on demand: the MySQL driver would slow the start of every other command.
   const { SqlError } = await import('@radondb/mysql/client');
   const { connectToPrimary } = await import('../transfer/connection.ts');
-  const connection = await connectToPrimary(login);
+  using connection = await connectToPrimary(login);
   try {
     await work(async () => {
       const deadline = setTimeout(() => connection.close(), AGENT_CALL.timeoutMs);
@@ -117,7 +117,5 @@ async function asClient(
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;
     throw new NotDoneError(`Cannot read the Performance Schema: ${error.message}`);
-  } finally {
-    connection.close();
   }
 }

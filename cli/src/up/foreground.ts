@@ -38,10 +38,7 @@ export interface RunOptions {
 export async function runForeground(context: Context, options: RunOptions): Promise<number> {
   const { reporter, layout, clusters } = options;
   const abort = new AbortController();
-  let stop = (): void => {};
-  const stopped = new Promise<void>((resolve) => {
-    stop = resolve;
-  });
+  const { promise: stopped, resolve: stop } = Promise.withResolvers<void>();
   let runtime: LocalRuntime | null = null;
   let isReady = false;
   const failures = createFailureMemory();

@@ -10,12 +10,8 @@ export async function obtainMysql(
   const { env, terminal } = context;
   // A wrong data folder is reported before the download.
   await openDataFolder(layoutOf(context, options).root);
-  const printer = createProgressPrinter({ isTTY: terminal.isTty, write: (it) => terminal.out(it) });
+  using printer = createProgressPrinter({ isTTY: terminal.isTty, write: (it) => terminal.out(it) });
   // The download itself handles Ctrl-C.
   const { signal } = new AbortController();
-  try {
-    await findTools({ env, kube: options.kube === true, signal, onProgress: printer.onProgress });
-  } finally {
-    printer.end();
-  }
+  await findTools({ env, kube: options.kube === true, signal, onProgress: printer.onProgress });
 }

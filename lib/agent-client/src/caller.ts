@@ -28,11 +28,7 @@ const known = new WeakMap<Socket, Caller | null>();
 
 /** Returns null without a verified certificate, or if its common name is not recognized. */
 export function callerOf(socket: Socket): Caller | null {
-  const before = known.get(socket);
-  if (before !== undefined) return before;
-  const caller = identify(socket);
-  known.set(socket, caller);
-  return caller;
+  return known.getOrInsertComputed(socket, identify);
 }
 
 function identify(socket: Socket): Caller | null {

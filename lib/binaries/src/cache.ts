@@ -9,6 +9,8 @@ import { ToolMissingError } from './mysqld/tool-missing-error.ts';
 /** Packages (63 MB), lists (60 MB) and the unpacked files (409 MB) together, with a reserve. */
 export const NEEDED_BYTES = 700 * 1024 * 1024;
 
+type WorkDir = AsyncDisposable & { readonly path: string };
+
 const MARKER = 'radondb-complete.json';
 const WORK = '.fetch-';
 
@@ -49,15 +51,18 @@ export function markerPath(root: string): string {
  * Prepares the cache, and creates a work folder in it for one download.
  * @throws ToolMissingError `cache-not-writable` or `disk-full`
  */
-export async function createWorkDir(cacheDir: string): Promise<string> {
+export async function createWorkDir(cacheDir: string): Promise<WorkDir> {
   await prepareCache(cacheDir);
   return await makeWorkDir(cacheDir);
 }
 
 /** Creates a work folder whose name identifies this process, for `removeAbandonedWork`. */
-export async function makeWorkDir(cacheDir: string): Promise<string> {
+export async function makeWorkDir(cacheDir: string): Promise<WorkDir> {
   const owner = formatOwner(await currentOwner());
-  return await mkdtemp(join(cacheDir, `${WORK}${owner}_`));
+  const path = await mkdtemp(join(cacheDir, `${WORK}${owner}_`));
+  // Unlike `mkdtempDisposable`, this tries again if a program that was killed is still writing.
+  const remove = () => rm(path, { recursive: true, force: true, maxRetries: 3 });
+  return { path, [Symbol.asyncDispose]: remove };
 }
 
 /** Creates the cache folder, and checks that it is writable and has enough free space. */

@@ -118,16 +118,12 @@ async function fetchFromConda(
 }
 
 async function buildKube(names: readonly KubePartName[], env: NodeJS.ProcessEnv): Promise<void> {
-  const printer = createPrinter(process.stderr, describeBuild);
-  try {
-    await findKubeParts(names, {
-      env,
-      build: 'when-missing',
-      onProgress: printer.onProgress,
-    });
-  } finally {
-    printer.end();
-  }
+  using printer = createPrinter(process.stderr, describeBuild);
+  await findKubeParts(names, {
+    env,
+    build: 'when-missing',
+    onProgress: printer.onProgress,
+  });
 }
 
 try {

@@ -3,7 +3,7 @@ import type { FetchProgress, FetchStep } from './mysqld/types.ts';
 /** The part of a terminal or pipe that is written to. */
 export type Output = { readonly isTTY?: boolean; write(text: string): unknown };
 
-export type ProgressPrinter<Progress> = {
+export type ProgressPrinter<Progress> = Disposable & {
   readonly onProgress: (progress: Progress) => void;
   /** Ends an unfinished line; to be called before anything else is printed. */
   readonly end: () => void;
@@ -58,7 +58,7 @@ export function createPrinter<Progress extends { readonly step: string }>(
     }
     lastStep = progress.step;
   };
-  return { onProgress, end };
+  return { onProgress, end, [Symbol.dispose]: end };
 }
 
 /** `MySQL: downloading 12.5 of 62.5 MiB (60 packages)`. */

@@ -73,7 +73,7 @@ test('a lock of another machine is recovered only when it is old', async (t) => 
 
 test('of the working folders only those of ended processes are removed', async (t) => {
   const cacheDir = await aFolder(t);
-  const mine = await createWorkDir(cacheDir);
+  const { path: mine } = await createWorkDir(cacheDir);
   await mkdir(join(cacheDir, `.fetch-${await aGoneOwner()}_abcdef/root`), { recursive: true });
   await mkdir(join(cacheDir, 'mysql-9.7.4-2-amd64'));
   await removeAbandonedWork(cacheDir);

@@ -1,4 +1,7 @@
 export function messageOf(error: unknown): string {
+  // `using` throws this if a disposal fails after another error. Its own message names neither.
+  if (error instanceof SuppressedError)
+    return `${messageOf(error.suppressed)} (the clean-up failed too: ${messageOf(error.error)})`;
   return error instanceof Error ? error.message : String(error);
 }
 
@@ -21,6 +24,7 @@ export class ConfigError extends Error {
 /** The serializer of the log field `error`. Only a programming error needs its stack trace. */
 export function loggedError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
+  if (error instanceof SuppressedError) return messageOf(error);
   return isDefect(error) ? error.stack : String(error);
 }
 

@@ -31,13 +31,10 @@ export function onTick(periodMs: number, signal: AbortSignal, run: () => void): 
   const nowMs = performance.now();
   const alignedMs = (Math.floor((nowMs + EARLY_MS) / periodMs) + 1) * periodMs;
   const atMs = Math.max(alignedMs, nowMs + periodMs / 2);
-  let slot = byTime.get(atMs);
-  if (slot === undefined) {
+  const { timer, waiters } = byTime.getOrInsertComputed(atMs, () => {
     const waiters: Waiters = new Set();
-    slot = { timer: setTimeout(wakeAll, Math.ceil(atMs - nowMs), waiters), waiters };
-    byTime.set(atMs, slot);
-  }
-  const { timer, waiters } = slot;
+    return { timer: setTimeout(wakeAll, Math.ceil(atMs - nowMs), waiters), waiters };
+  });
   const ofSignal = waitersOf(signal);
   const wake = (): void => {
     if (!waiters.delete(wake)) return;

@@ -130,10 +130,7 @@ async function assemble(parts: {
   const caPem = authority.certificate;
   const stopped = new AbortController();
   let manager: KubeProcess | null = null;
-  let failed = (_name: string): void => {};
-  const firstFailure = new Promise<string>((resolve) => {
-    failed = resolve;
-  });
+  const { promise: firstFailure, resolve: failed } = Promise.withResolvers<string>();
   const watch = (it: KubeProcess): void => {
     void it.ended.then(() => {
       const isExpected =

@@ -53,12 +53,11 @@ export async function prepareImages(
   return async (image) => {
     if (image === agentImage) return agent;
     const series = seriesOfImage(image) ?? own ?? '';
-    const root =
-      roots.get(series) ??
+    const root = roots.getOrInsertComputed(series, () =>
       serverOf(series, options, failures).then((it) =>
         mysqlRoot(join(folder, `mysql-${series}`), it, options),
-      );
-    roots.set(series, root);
+      ),
+    );
     // Do not cache a failure: the user may install the server before the kubelet retries.
     root.catch(() => roots.delete(series));
     return await root;

@@ -1,6 +1,6 @@
 /** Debian's packages for the images: from the user's cache, else from the mirror that apt is configured with. */
 import { createHash } from 'node:crypto';
-import { mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   chooseDebianMirror,
@@ -42,27 +42,19 @@ export async function withDebianRoot<T>(
   const { cacheDir, arch, signal } = options;
   const folder = join(cacheDir, 'images', `debian-${arch.name}`);
   const missing = await notThere(folder, locked);
-  const work = await createWorkDir(cacheDir);
-  try {
-    const packages = missing.length > 0 ? await fetch(locked, folder, work, options) : locked;
-    const root = join(work, 'root');
-    await mkdir(root);
-    const files = packages.map((it) => ({ ...it, uri: '', fileName: fileNameOf(it) }));
-    await unpackAll({ files, dir: folder, root, onPackage: () => {}, signal });
-    return await use(root, packages);
-  } finally {
-    await rm(work, { recursive: true, force: true, maxRetries: 3 });
-  }
+  await using work = await createWorkDir(cacheDir);
+  const packages = missing.length > 0 ? await fetch(locked, folder, work.path, options) : locked;
+  const root = join(work.path, 'root');
+  await mkdir(root);
+  const files = packages.map((it) => ({ ...it, uri: '', fileName: fileNameOf(it) }));
+  await unpackAll({ files, dir: folder, root, onPackage: () => {}, signal });
+  return await use(root, packages);
 }
 
 /** What the mirror has now, for the lock file. */
 export async function currentPackages(options: DebianOptions): Promise<readonly LockedPackage[]> {
-  const work = await createWorkDir(options.cacheDir);
-  try {
-    return lockedPackages(await offered(await openApt(work, options)));
-  } finally {
-    await rm(work, { recursive: true, force: true, maxRetries: 3 });
-  }
+  await using work = await createWorkDir(options.cacheDir);
+  return lockedPackages(await offered(await openApt(work.path, options)));
 }
 
 async function notThere<Package extends LockedPackage>(

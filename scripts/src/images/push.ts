@@ -1,5 +1,5 @@
 /** Publishes the images in the user's registry, with skopeo or with Docker. */
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DebianArchitecture, findOnPath, runCommand } from '@radondb/binaries';
@@ -69,35 +69,31 @@ export async function pushWithDocker(
     architectures.length > 1
       ? '\nIf it cannot build several platforms, run docker buildx create --use, or add --arch amd64 or --arch arm64.'
       : '';
-  const folder = await mkdtemp(join(tmpdir(), 'radondb-push-'));
-  try {
-    const pushed: PushedImage[] = [];
-    for (const spec of IMAGES) {
-      const repository = repositoryIn(options.registry, spec);
-      const metadata = join(folder, `${spec.name}.json`);
-      const args = [
-        'buildx',
-        'build',
-        `--platform=${platforms}`,
-        `--target=${spec.name}`,
-        `--tag=${repository}:${tag}`,
-        `--metadata-file=${metadata}`,
-        `--output=type=image,push=true,registry.insecure=${options.isInsecure}`,
-        checkout,
-      ];
-      const { code } = await runCommand({ file: 'docker', args }, { env, onStderr: onProgress });
-      if (code !== 0)
-        throw new ImageInputError(`Docker could not build and push ${repository}.${advice}`);
-      const written = JSON.parse(await readFile(metadata, 'utf8')) as Record<string, string>;
-      const digest = written['containerimage.digest'];
-      if (digest === undefined)
-        throw new ImageInputError(`Docker reported no digest for ${repository}:${tag}.`);
-      pushed.push({ spec, repository, tag, digest });
-    }
-    return pushed;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'radondb-push-'));
+  const pushed: PushedImage[] = [];
+  for (const spec of IMAGES) {
+    const repository = repositoryIn(options.registry, spec);
+    const metadata = join(folder.path, `${spec.name}.json`);
+    const args = [
+      'buildx',
+      'build',
+      `--platform=${platforms}`,
+      `--target=${spec.name}`,
+      `--tag=${repository}:${tag}`,
+      `--metadata-file=${metadata}`,
+      `--output=type=image,push=true,registry.insecure=${options.isInsecure}`,
+      checkout,
+    ];
+    const { code } = await runCommand({ file: 'docker', args }, { env, onStderr: onProgress });
+    if (code !== 0)
+      throw new ImageInputError(`Docker could not build and push ${repository}.${advice}`);
+    const written = JSON.parse(await readFile(metadata, 'utf8')) as Record<string, string>;
+    const digest = written['containerimage.digest'];
+    if (digest === undefined)
+      throw new ImageInputError(`Docker reported no digest for ${repository}:${tag}.`);
+    pushed.push({ spec, repository, tag, digest });
   }
+  return pushed;
 }
 
 function pushError(repository: string, stderr: string, registry: string): ImageInputError {

@@ -73,8 +73,8 @@ function record(folders: FolderImports, file: string, target: string): void {
   // A folder is part of its parent, so the two may import each other.
   if (depth === 0 || depth > to.length) return;
   const folder = from.slice(0, depth).join('/');
-  const imports = folders.get(folder) ?? new Map<string, string>();
-  folders.set(folder, imports.set(to.slice(0, depth).join('/'), `${file} imports ${target}`));
+  const imports = folders.getOrInsert(folder, new Map<string, string>());
+  imports.set(to.slice(0, depth).join('/'), `${file} imports ${target}`);
 }
 
 function cycles(folders: FolderImports): string[] {

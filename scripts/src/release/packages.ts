@@ -1,5 +1,5 @@
 /** Packs the product and raft from a temporary copy of the checkout. */
-import { cp, mkdtemp, readFile, rm, symlink, unlink, writeFile } from 'node:fs/promises';
+import { cp, mkdtempDisposable, readFile, symlink, unlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../images/build.ts';
@@ -13,31 +13,27 @@ export type Files = readonly (readonly [string, Buffer | string])[];
 
 /** @param repository the URL of the Git repository, which npm's provenance check requires */
 export async function buildPackages(repository: string | undefined): Promise<Files> {
-  const copy = await mkdtemp(join(tmpdir(), 'radondb-release-'));
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'radondb-release-'));
   const read = async <T>(path: string): Promise<T> =>
-    JSON.parse(await readFile(join(copy, path), 'utf8')) as T;
+    JSON.parse(await readFile(join(copy.path, path), 'utf8')) as T;
   const origin = repository === undefined ? {} : { repository: { type: 'git', url: repository } };
-  try {
-    for (const path of await sourceFiles('.')) await cp(join(ROOT, path), join(copy, path));
+  for (const path of await sourceFiles('.')) await cp(join(ROOT, path), join(copy.path, path));
 
-    // Packing raft compiles it, which needs the development dependencies.
-    await symlink(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
-    const library = await read<Manifest>('raft/package.json');
-    const raft = await pack(join(copy, 'raft'), { ...library, ...origin }, []);
-    await unlink(join(copy, 'node_modules'));
+  // Packing raft compiles it, which needs the development dependencies.
+  await symlink(join(ROOT, 'node_modules'), join(copy.path, 'node_modules'));
+  const library = await read<Manifest>('raft/package.json');
+  const raft = await pack(join(copy.path, 'raft'), { ...library, ...origin }, []);
+  await unlink(join(copy.path, 'node_modules'));
 
-    // A fresh install verifies the checksums of the lock file. No platform has the CPU "none".
-    const flags = ['--omit=dev', '--cpu=none', '--ignore-scripts', '--prefer-offline'];
-    await run(copy, 'npm', 'ci', ...flags, '--no-audit', '--no-fund', '--no-update-notifier');
-    const { packages } = await read<{ packages: LockedTree }>('package-lock.json');
-    const product = publishedManifest(await read<Manifest>('package.json'), packages);
-    return [
-      ...raft,
-      ...(await pack(copy, { ...product, ...origin }, productionPackages(packages))),
-    ];
-  } finally {
-    await rm(copy, { recursive: true, force: true });
-  }
+  // A fresh install verifies the checksums of the lock file. No platform has the CPU "none".
+  const flags = ['--omit=dev', '--cpu=none', '--ignore-scripts', '--prefer-offline'];
+  await run(copy.path, 'npm', 'ci', ...flags, '--no-audit', '--no-fund', '--no-update-notifier');
+  const { packages } = await read<{ packages: LockedTree }>('package-lock.json');
+  const product = publishedManifest(await read<Manifest>('package.json'), packages);
+  return [
+    ...raft,
+    ...(await pack(copy.path, { ...product, ...origin }, productionPackages(packages))),
+  ];
 }
 
 async function pack(

@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -84,26 +84,22 @@ async function countTests(
   options: TestProcessOptions,
   run: (records: string) => Promise<Ended>,
 ): Promise<FileResult> {
-  const dir = await mkdtemp(join(tmpdir(), 'radondb-tests-'));
+  await using dir = await mkdtempDisposable(join(tmpdir(), 'radondb-tests-'));
   const startedAt = performance.now();
-  try {
-    const records = join(dir, 'records');
-    const ended = await run(records);
-    const counts = countRecords(parseRecords(await readFile(records, 'utf8').catch(() => '')));
-    const problems = problemsOf(ended, counts, options.timeoutMs);
-    return {
-      file: options.file,
-      passed: counts.passed,
-      failed: counts.failed.length + problems.length,
-      failures: counts.failed,
-      skipped: counts.skipped,
-      durationMs: performance.now() - startedAt,
-      problems,
-      output: ended.output,
-    };
-  } finally {
-    await rm(dir, { recursive: true, force: true });
-  }
+  const records = join(dir.path, 'records');
+  const ended = await run(records);
+  const counts = countRecords(parseRecords(await readFile(records, 'utf8').catch(() => '')));
+  const problems = problemsOf(ended, counts, options.timeoutMs);
+  return {
+    file: options.file,
+    passed: counts.passed,
+    failed: counts.failed.length + problems.length,
+    failures: counts.failed,
+    skipped: counts.skipped,
+    durationMs: performance.now() - startedAt,
+    problems,
+    output: ended.output,
+  };
 }
 
 /** Runs a program whose exit code is its only result: it counts as one test. */

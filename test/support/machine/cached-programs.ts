@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import * as tools from '@radondb/binaries';
@@ -19,18 +19,14 @@ export async function cached(name: string, pins: unknown, fill): Promise<string>
   const digest = createHash('sha256').update(JSON.stringify(pins)).digest('hex');
   const folder = join(cache, `test-${name}-${digest.slice(0, 12)}`);
   if (existsSync(folder)) return folder;
-  const work = await createWorkDir(cache);
-  try {
-    await mkdir(join(work, 'result'));
-    await fill(join(work, 'result'), work);
-    await rename(join(work, 'result'), folder).catch((error) => {
-      // Another test may have been faster.
-      if (!existsSync(folder)) throw error;
-    });
-    return folder;
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+  await using work = await createWorkDir(cache);
+  await mkdir(join(work.path, 'result'));
+  await fill(join(work.path, 'result'), work.path);
+  await rename(join(work.path, 'result'), folder).catch((error) => {
+    // Another test may have been faster.
+    if (!existsSync(folder)) throw error;
+  });
+  return folder;
 }
 
 /**

@@ -51,7 +51,7 @@ export class MigrationDemo extends DemoCluster {
   async restart(): Promise<void> {
     await this.ok('down');
     await this.ok('up', '--detach');
-    this.#access.close();
+    this.#access[Symbol.dispose]();
     this.#access = await connectKube(
       { env: { RADONDB_DATA: this.data } },
       { requestTimeout: 30_000 },
@@ -192,7 +192,7 @@ export class MigrationDemo extends DemoCluster {
   }
 
   override async close(): Promise<void> {
-    this.#access?.close();
+    this.#access?.[Symbol.dispose]();
     await this.#starting;
     await super.close();
   }

@@ -27,9 +27,7 @@ export async function accessProblems(
   const answers = new Map<string, Promise<boolean>>();
   const may = (permission: Permission): Promise<boolean> => {
     const key = describePermission(permission);
-    const answer = answers.get(key) ?? authorize(author, permission, signal);
-    answers.set(key, answer);
-    return answer;
+    return answers.getOrInsertComputed(key, () => authorize(author, permission, signal));
   };
   const check = async ({
     field,

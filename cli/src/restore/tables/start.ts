@@ -48,31 +48,27 @@ export async function recordRestore(
 ): Promise<Request> {
   const { name, access, routes, watcher } = command;
   await using route = await routes.to(name);
-  const session = await route.open();
-  try {
-    await takeTurn(session);
-    // The user may have thought about the question for a long time.
-    if ((await watcher.read('request')).request?.value.id !== previous)
-      throw new NotDoneError(
-        'Another restore of tables has started meanwhile. Run the command again',
-      );
-    const { metadata } = await obtainScratch(command, prepared, signal);
-    const { wanted, point, isRestricted } = prepared;
-    const request: Request = {
-      ...{ ...asked, wanted, point, isRestricted },
-      format: RECORD_FORMAT,
-      id: randomBytes(8).toString('hex'),
-      cluster: name,
-      clusterId: cluster.status?.clusterId ?? '',
-      scratch: { name: metadata.name, uid: metadata.uid },
-      asks: !command.isConfirmed && canConfirm(),
-      checksRoom: !access.isLocal,
-    };
-    await begin(watcher, request);
-    return request;
-  } finally {
-    await session.end();
-  }
+  await using session = await route.open();
+  await takeTurn(session);
+  // The user may have thought about the question for a long time.
+  if ((await watcher.read('request')).request?.value.id !== previous)
+    throw new NotDoneError(
+      'Another restore of tables has started meanwhile. Run the command again',
+    );
+  const { metadata } = await obtainScratch(command, prepared, signal);
+  const { wanted, point, isRestricted } = prepared;
+  const request: Request = {
+    ...{ ...asked, wanted, point, isRestricted },
+    format: RECORD_FORMAT,
+    id: randomBytes(8).toString('hex'),
+    cluster: name,
+    clusterId: cluster.status?.clusterId ?? '',
+    scratch: { name: metadata.name, uid: metadata.uid },
+    asks: !command.isConfirmed && canConfirm(),
+    checksRoom: !access.isLocal,
+  };
+  await begin(watcher, request);
+  return request;
 }
 
 async function obtainScratch(

@@ -40,7 +40,7 @@ export class Watcher implements RestoreRecord, AsyncDisposable {
       watcher.whyInMemory = session;
       watcher.isBlind = session.startsWith('permission');
     } else {
-      await using _session = { [Symbol.asyncDispose]: () => session.end() };
+      await using _session = session;
       if ((await openRecord(session)) === null)
         watcher.whyInMemory = `a newer agent. Upgrade the operator, and run: ${restart}`;
     }
@@ -78,14 +78,12 @@ export class Watcher implements RestoreRecord, AsyncDisposable {
   /** After an error, the next call connects to the member that is the primary then. */
   async #use<T>(work: (session: ByteConnection) => Promise<T>): Promise<T> {
     const session = this.#open?.session ?? (await this.#connect());
-    const timer = setTimeout(() => session.close(), ANSWER_MS);
+    using _timer = setTimeout(() => session.close(), ANSWER_MS);
     try {
       return await work(session);
     } catch (error) {
       await this[Symbol.asyncDispose]();
       throw error;
-    } finally {
-      clearTimeout(timer);
     }
   }
 

@@ -206,7 +206,7 @@ function grouped(periods: readonly Period[], stepMs: number): ReadonlyMap<number
   const groups = new Map<number, Period[]>();
   for (const period of periods) {
     const atMs = Math.floor(middleOf(period) / stepMs) * stepMs;
-    if (groups.get(atMs)?.push(period) === undefined) groups.set(atMs, [period]);
+    groups.getOrInsert(atMs, []).push(period);
   }
   return groups;
 }

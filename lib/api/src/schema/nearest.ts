@@ -22,11 +22,7 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
 const normalizedCandidates = new Map<string, string>();
 
 function normalizedCandidate(name: string): string {
-  const known = normalizedCandidates.get(name);
-  if (known !== undefined) return known;
-  const normalized = normalize(name);
-  normalizedCandidates.set(name, normalized);
-  return normalized;
+  return normalizedCandidates.getOrInsertComputed(name, normalize);
 }
 
 /** Case and separators are the most common mistakes, so they do not count as edits. */

@@ -26,7 +26,7 @@ export function tableEngineConditions(view: ClusterView, cluster: MysqlCluster):
     for (const { member, findings } of reports)
       for (found of findings.filter((it) => it.type === type)) {
         const text = found.message.replace(OLD_ADVICE, '');
-        membersOf.set(text, [...(membersOf.get(text) ?? []), member]);
+        membersOf.getOrInsert(text, []).push(member);
       }
     if (found === undefined) return [];
     const sentences = [

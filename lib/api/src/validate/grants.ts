@@ -109,8 +109,7 @@ function checkGrantOptions(grants: readonly Grant[]): readonly FieldProblem[] {
   return grants.flatMap(
     ({ schema, table, withGrantOption = false }, index): readonly FieldProblem[] => {
       const place = JSON.stringify([schema, table ?? null]);
-      const before = first.get(place) ?? withGrantOption;
-      first.set(place, before);
+      const before = first.getOrInsert(place, withGrantOption);
       if (before === withGrantOption) return [];
       return [
         {

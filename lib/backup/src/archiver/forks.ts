@@ -115,9 +115,7 @@ function tenuresOf({ spans, marker }: Archive, live?: Marker): readonly Tenure[]
       ) ?? part.writer;
     // A site term can be raised within an epoch.
     const id = writerId({ ...writer, term: 0 });
-    const group = groups.get(id) ?? { writer, parts: [] };
-    groups.set(id, group);
-    group.parts.push(part);
+    groups.getOrInsert(id, { writer, parts: [] }).parts.push(part);
   }
   return [...groups.values()]
     .map((it) => tenureOf(it.writer, it.parts))

@@ -15,8 +15,7 @@ export function resumedSegments(segments: readonly SegmentRef[]): (readonly Segm
 function groupsOf<Key extends keyof SegmentRef>(segments: readonly SegmentRef[], key: Key) {
   const groups = new Map<SegmentRef[Key], SegmentRef[]>();
   for (const segment of segments) {
-    const group = groups.get(segment[key]) ?? [];
-    groups.set(segment[key], group);
+    const group = groups.getOrInsert(segment[key], []);
     group.push(segment);
   }
   return groups;

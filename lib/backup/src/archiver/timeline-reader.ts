@@ -42,10 +42,10 @@ export class TimelineReader {
     const { signal, limits, saves: owner } = this.#options;
     const folder = timelineFolder(timeline);
     const saves = owner !== undefined && clusterFolder(owner) === clusterFolder(timeline);
-    const index =
-      this.#indexes.get(folder) ?? new ArchiveIndex(this.#store, folder, { signal, limits, saves });
-    this.#indexes.set(folder, index);
-    return index;
+    return this.#indexes.getOrInsertComputed(
+      folder,
+      () => new ArchiveIndex(this.#store, folder, { signal, limits, saves }),
+    );
   }
 
   /** What the folder of the timeline contains. @param archive if the caller has just read it */

@@ -122,7 +122,7 @@ async function listFolders(
   const folders = new Map<string, Map<string, { bytes: number; modifiedMs: number }>>();
   for await (const object of store.list(below, call)) {
     const [id = '', name = ''] = object.key.slice(backupsFolder(timeline).length).split('/');
-    if (isBackupId(id)) folders.set(id, (folders.get(id) ?? new Map()).set(name, object));
+    if (isBackupId(id)) folders.getOrInsert(id, new Map()).set(name, object);
   }
   return folders;
 }

@@ -31,10 +31,8 @@ export async function writeBundles(
 ): Promise<readonly string[]> {
   const built: string[] = [];
   const digests = new Map<string, string>();
-  const digestOf = (path: string): string => {
-    if (!digests.has(path)) digests.set(path, digestOfFile(resolve(root, path)));
-    return digests.get(path) ?? '';
-  };
+  const digestOf = (path: string): string =>
+    digests.getOrInsertComputed(path, () => digestOfFile(resolve(root, path)));
   const configuration = CONFIGURATION.map((it) => fileURLToPath(import.meta.resolve(it)));
   const beganMs = Date.now();
   await mkdir(target, { recursive: true });

@@ -66,22 +66,18 @@ type Job = {
 async function buildOne(options: BuildOptions, job: Job): Promise<void> {
   const { cacheDir, pinsDir, onProgress, signal } = options;
   const { go, part, version, target } = job;
-  const work = await makeWorkDir(cacheDir);
-  try {
-    const folder = join(work, part);
-    await mkdir(folder);
-    const output = executableIn(folder, part);
-    await compile({ go, pinsDir, part, version, output, onProgress, signal });
-    onProgress({ step: 'verify', part, detail: 'that it starts' });
-    const inspection = await inspectPart(KUBE_PARTS[part], output, signal);
-    if (!inspection.ok) {
-      const problem = `The built ${part} cannot be used: ${inspection.reason}`;
-      throw new KubeMissingError({ code: 'build-failed', problem, missing: [part] });
-    }
-    await moveIntoPlace(folder, target, { part, version, go: go.version });
-  } finally {
-    await rm(work, { recursive: true, force: true, maxRetries: 3 });
+  await using work = await makeWorkDir(cacheDir);
+  const folder = join(work.path, part);
+  await mkdir(folder);
+  const output = executableIn(folder, part);
+  await compile({ go, pinsDir, part, version, output, onProgress, signal });
+  onProgress({ step: 'verify', part, detail: 'that it starts' });
+  const inspection = await inspectPart(KUBE_PARTS[part], output, signal);
+  if (!inspection.ok) {
+    const problem = `The built ${part} cannot be used: ${inspection.reason}`;
+    throw new KubeMissingError({ code: 'build-failed', problem, missing: [part] });
   }
+  await moveIntoPlace(folder, target, { part, version, go: go.version });
 }
 
 /** Finds Go and checks its free space first, because a build takes minutes. */

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CommandSpec, firstLine, runCommand } from '../command.ts';
 import { missingPlugins } from './plugins.ts';
@@ -54,19 +54,15 @@ export async function whyConfined(
   folder: string,
   signal: AbortSignal | undefined,
 ): Promise<string | null> {
-  const probe = await mkdir(folder, { recursive: true })
-    .then(() => mkdtemp(join(folder, '.probe-')))
+  await using probe = await mkdir(folder, { recursive: true })
+    .then(() => mkdtempDisposable(join(folder, '.probe-')))
     .catch(() => null);
   if (probe === null) return null;
-  try {
-    const file = join(probe, 'my.cnf');
-    await writeFile(file, '', { mode: 0o600 });
-    const output = await outputOf(mysqld, [`--defaults-file=${file}`, '--print-defaults'], signal);
-    if (typeof output === 'string') return null;
-    return `it cannot read an option file in ${folder}, probably because of an AppArmor profile`;
-  } finally {
-    await rm(probe, { recursive: true, force: true });
-  }
+  const file = join(probe.path, 'my.cnf');
+  await writeFile(file, '', { mode: 0o600 });
+  const output = await outputOf(mysqld, [`--defaults-file=${file}`, '--print-defaults'], signal);
+  if (typeof output === 'string') return null;
+  return `it cannot read an option file in ${folder}, probably because of an AppArmor profile`;
 }
 
 /** True when the client program starts and is MySQL's, not MariaDB's program of the same name. */

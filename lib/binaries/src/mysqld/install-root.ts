@@ -1,4 +1,4 @@
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createWorkDir, markerPath } from '../cache.ts';
 import { inspectMysqld } from './inspect.ts';
@@ -16,25 +16,20 @@ export async function installRoot(
   { cacheDir, arch, series, onProgress, signal }: FetchContext,
   unpack: (root: string, work: string) => Promise<Unpacked>,
 ): Promise<void> {
-  const work = await createWorkDir(cacheDir);
-  try {
-    const root = join(work, 'root');
-    await mkdir(root);
-    const { revision, notes } = await unpack(root, work);
-    onProgress({ step: 'verify', detail: 'starting mysqld --version' });
-    const { mysqld, pluginDir } = describePrivateRoot(root, arch);
-    const inspection = await inspectMysqld(mysqld, { pluginDir, series, signal });
-    if (!inspection.ok)
-      throw new Error(`The downloaded mysqld cannot be used: ${inspection.reason}`);
-    const version = `${inspection.version}-${revision}`;
-    await writeFile(markerPath(root), `${JSON.stringify({ version, notes }, null, 2)}\n`);
-    const target = join(cacheDir, `mysql-${version}-${arch.name}`);
-    // An existing folder of that name is damaged, or the search would have taken it.
-    await rename(target, join(work, 'damaged')).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw error;
-    });
-    await rename(root, target);
-  } finally {
-    await rm(work, { recursive: true, force: true, maxRetries: 3 });
-  }
+  await using work = await createWorkDir(cacheDir);
+  const root = join(work.path, 'root');
+  await mkdir(root);
+  const { revision, notes } = await unpack(root, work.path);
+  onProgress({ step: 'verify', detail: 'starting mysqld --version' });
+  const { mysqld, pluginDir } = describePrivateRoot(root, arch);
+  const inspection = await inspectMysqld(mysqld, { pluginDir, series, signal });
+  if (!inspection.ok) throw new Error(`The downloaded mysqld cannot be used: ${inspection.reason}`);
+  const version = `${inspection.version}-${revision}`;
+  await writeFile(markerPath(root), `${JSON.stringify({ version, notes }, null, 2)}\n`);
+  const target = join(cacheDir, `mysql-${version}-${arch.name}`);
+  // An existing folder of that name is damaged, or the search would have taken it.
+  await rename(target, join(work.path, 'damaged')).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error;
+  });
+  await rename(root, target);
 }

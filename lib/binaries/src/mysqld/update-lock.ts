@@ -1,4 +1,4 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createWorkDir } from '../cache.ts';
 import { chooseDebianMirror, readAptSources } from './debian-mirror.ts';
@@ -27,18 +27,14 @@ export async function updateLock(options: UpdateLockOptions): Promise<MysqlLock>
   }
   const { series } = await readLock();
   const architectures: Record<string, ReturnType<typeof lockedPackages>> = {};
-  const work = await createWorkDir(options.cacheDir);
-  try {
-    for (const arch of Object.values(ARCHITECTURES)) {
-      const dir = join(work, arch.name);
-      await mkdir(dir);
-      const { env, signal } = options;
-      const apt = await createPrivateApt({ dir, mirror, arch, env, signal });
-      await updateLists(apt);
-      architectures[arch.name] = lockedPackages(await resolvePackages(apt));
-    }
-  } finally {
-    await rm(work, { recursive: true, force: true });
+  await using work = await createWorkDir(options.cacheDir);
+  for (const arch of Object.values(ARCHITECTURES)) {
+    const dir = join(work.path, arch.name);
+    await mkdir(dir);
+    const { env, signal } = options;
+    const apt = await createPrivateApt({ dir, mirror, arch, env, signal });
+    await updateLists(apt);
+    architectures[arch.name] = lockedPackages(await resolvePackages(apt));
   }
   const lock: MysqlLock = { format: 1, series, architectures };
   await writeFile(LOCK_FILE, `${JSON.stringify(lock, null, 2)}\n`);

@@ -24,16 +24,14 @@ export function secretTexts(
 ): SecretTexts | null {
   const secret = observation.objects.get(objectKey('Secret', name));
   if (secret === undefined) return null;
-  const known = decoded.get(secret);
-  if (known !== undefined) return known;
-  const texts = Object.fromEntries(
-    Object.entries(recordOf(secret['data'])).map(([key, text]) => [
-      key,
-      Buffer.from(String(text), 'base64').toString('utf8'),
-    ]),
+  return decoded.getOrInsertComputed(secret, () =>
+    Object.fromEntries(
+      Object.entries(recordOf(secret['data'])).map(([key, text]) => [
+        key,
+        Buffer.from(String(text), 'base64').toString('utf8'),
+      ]),
+    ),
   );
-  decoded.set(secret, texts);
-  return texts;
 }
 
 /** A reconcile reads each Secret a dozen times. Caching is safe because objects are immutable. */

@@ -69,7 +69,7 @@ export async function readSourceAccounts(
     const groups = new Map<string, Row[]>();
     for (const row of rows) {
       const key = accountKey(nameOf(row));
-      groups.set(key, [...(groups.get(key) ?? []), row]);
+      groups.getOrInsert(key, []).push(row);
     }
     return {
       isEmpty: rows.length === 0,

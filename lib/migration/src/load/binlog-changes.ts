@@ -126,9 +126,7 @@ export class BinlogChanges {
   #watch({ schema, name }: Named, table?: SourceTable): Watched {
     const key = this.#nameOf({ schema, name });
     const fresh = { schema, name, table, cascades: [], isOpaque: false };
-    const watched = this.#watched.get(key) ?? fresh;
-    this.#watched.set(key, watched);
-    return watched;
+    return this.#watched.getOrInsert(key, fresh);
   }
 
   #nameOf({ schema, name }: Named): string {

@@ -60,7 +60,7 @@ export interface CatchUp {
 /** Gives `changes` every transaction between the two sets, or makes it give up. */
 export async function catchUp(changes: BinlogChanges, request: CatchUp): Promise<void> {
   if (containsGtids(request.from, request.to)) return;
-  const source = await ByteConnection.open(request.login, request.signal);
+  using source = await ByteConnection.open(request.login, request.signal);
   try {
     await source.run(BEFORE_DUMP);
     if (!(await readTransactions(source, changes, request)))
@@ -71,8 +71,6 @@ export async function catchUp(changes: BinlogChanges, request: CatchUp): Promise
     else if (error instanceof RangeError)
       changes.giveUp(`the binlog of the source cannot be read: ${error.message}`);
     else throw error;
-  } finally {
-    source.close();
   }
 }
 

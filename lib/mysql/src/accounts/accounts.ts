@@ -291,9 +291,9 @@ class PasswordCheck {
 
   async matches(password: string, fingerprint: string | null): Promise<boolean> {
     if (fingerprint === null) return false;
-    const known = this.#known.get(fingerprint) ?? isPasswordOf(password, fingerprint);
-    this.#known.set(fingerprint, known);
-    return await known;
+    return await this.#known.getOrInsertComputed(fingerprint, () =>
+      isPasswordOf(password, fingerprint),
+    );
   }
 
   async fingerprint(password: string): Promise<string> {

@@ -130,8 +130,7 @@ function grantOptionConflicts(declared: readonly AccountGrant[]): readonly Accou
   const first = new Map<string, boolean>();
   return declared.flatMap((grant, index) => {
     const key = scopeKey(scopeOf(grant));
-    const before = first.get(key) ?? grant.grantOption;
-    first.set(key, before);
+    const before = first.getOrInsert(key, grant.grantOption);
     if (before === grant.grantOption) return [];
     const message =
       'differs from another grant on the same object: MySQL keeps one grant option for it';

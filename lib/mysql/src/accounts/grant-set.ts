@@ -47,9 +47,7 @@ export function groupByScope(
   const groups = new Map<string, { scope: Scope; grants: Grant[] }>();
   for (const grant of grants) {
     const key = scopeKey(grant.scope);
-    const group = groups.get(key) ?? { scope: grant.scope, grants: [] };
-    group.grants.push(grant);
-    groups.set(key, group);
+    groups.getOrInsert(key, { scope: grant.scope, grants: [] }).grants.push(grant);
   }
   return [...groups.values()];
 }

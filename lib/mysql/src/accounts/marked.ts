@@ -45,7 +45,7 @@ export async function listMarked(session: WriteSession): Promise<readonly Marked
   const granted = new Map<string, Set<string>>();
   for (const row of await session.rows(SCHEMAS)) {
     const key = describeAccount(nameOf(row));
-    granted.set(key, (granted.get(key) ?? new Set<string>()).add(String(row['Db'])));
+    granted.getOrInsert(key, new Set()).add(String(row['Db']));
   }
   return rows.flatMap((row) => {
     const { name, mark, locked } = parseListed(row);

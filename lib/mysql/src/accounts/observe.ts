@@ -48,8 +48,7 @@ export async function listAccounts(session: WriteSession): Promise<readonly List
   for (const table of ACCOUNT_TABLES)
     for (const row of await session.rows(`TABLE mysql.${table}`)) {
       const key = table + keyOf(row);
-      if (!granted.has(key)) granted.set(key, []);
-      granted.get(key)?.push(row);
+      granted.getOrInsert(key, []).push(row);
     }
   return rows.map((row) => {
     const key = keyOf(row);

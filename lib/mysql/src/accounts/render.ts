@@ -189,7 +189,7 @@ function privilegeList(
   const whole = new Set<string>();
   for (const { privilege, column } of privileges) {
     if (column === null) whole.add(privilege);
-    else columns.set(privilege, [...(columns.get(privilege) ?? []), column]);
+    else columns.getOrInsert(privilege, []).push(column);
   }
   return [
     ...whole,

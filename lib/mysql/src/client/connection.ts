@@ -234,6 +234,15 @@ export class ByteConnection {
     this.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  /** `await using` ends the session, whereas `using` only closes the connection. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.end();
+  }
+
   #lose(message: string, reason?: number | string): void {
     this.#loss ??= new SqlError(message, null, reason);
     for (const reject of this.#waiting) reject(this.#loss);

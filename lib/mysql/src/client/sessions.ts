@@ -100,12 +100,9 @@ export class Sessions {
   ): Promise<T> {
     const { what, deadlineMs, keep = true, signal } = options;
     let connection: Connection | null = null;
-    let expired: ((error: Error) => void) | null = null;
-    const expiry = new Promise<never>((_, reject) => {
-      expired = reject;
-    });
+    const { promise: expiry, reject: expire } = Promise.withResolvers<never>();
     const cancel = (reason: string) => {
-      expired?.(new MysqlUnreachableError(`${what}: ${reason}`));
+      expire(new MysqlUnreachableError(`${what}: ${reason}`));
       if (connection !== null) this.#destroy(connection);
     };
     this.#cancels.add(cancel);
@@ -181,6 +178,10 @@ export class Sessions {
   close(): void {
     this.#closed = true;
     this.reset();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   async #acquire(connectTimeout: number): Promise<Connection> {

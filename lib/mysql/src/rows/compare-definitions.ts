@@ -32,7 +32,7 @@ export async function compareDefinitions(pair: ServerPair, scope: DefinitionScop
   const partsByObject = new Map<string, string[]>();
   for (const part of different.map(partOf)) {
     const key = partKey({ ...part, part: '' });
-    partsByObject.set(key, [...(partsByObject.get(key) ?? []), part.part]);
+    partsByObject.getOrInsert(key, []).push(part.part);
   }
   const differences: Difference[] = [];
   for (const [key, parts] of partsByObject) {

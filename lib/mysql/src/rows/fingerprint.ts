@@ -128,7 +128,7 @@ export function fingerprintDifferences(
   for (const key of new Set([...expected.keys(), ...actual.keys()])) {
     if (actual.get(key) === expected.get(key)) continue;
     const object = partKey({ ...partOf(key), part: '' });
-    partsByObject.set(object, [...(partsByObject.get(object) ?? []), partOf(key).part]);
+    partsByObject.getOrInsert(object, []).push(partOf(key).part);
   }
   return [...partsByObject].map(([key, parts]) => {
     const { kind, schema, name } = partOf(key);

@@ -41,14 +41,10 @@ export class TableWalk {
 
   /** @param visitors one for each thread */
   async run(visitors: readonly Visitor[], onProgress: (progress: TableProgress) => void) {
-    const timer = setInterval(() => onProgress(this.progress()), PROGRESS_MS);
-    try {
-      onProgress(this.progress());
-      await Promise.all(visitors.map((visitor) => this.#work(visitor)));
-      onProgress(this.progress());
-    } finally {
-      clearInterval(timer);
-    }
+    using _timer = setInterval(() => onProgress(this.progress()), PROGRESS_MS);
+    onProgress(this.progress());
+    await Promise.all(visitors.map((visitor) => this.#work(visitor)));
+    onProgress(this.progress());
   }
 
   progress(): TableProgress {

@@ -74,7 +74,7 @@ async function runOnce(options: RunOptions): Promise<MysqldProcess> {
     const phase = recovery.description ?? 'initializing InnoDB';
     options.onProgress(mib > 0 ? `${phase}; ${mib} MiB written` : phase);
   };
-  const reporter = setInterval(() => void report(), REPORT_MS);
+  using _reporter = setInterval(() => void report(), REPORT_MS);
   try {
     let timeoutMs = FIRST_CONNECT_MS;
     for (;;) {
@@ -97,8 +97,6 @@ async function runOnce(options: RunOptions): Promise<MysqldProcess> {
     child.signal('SIGKILL');
     await child.exited;
     throw error;
-  } finally {
-    clearInterval(reporter);
   }
 }
 

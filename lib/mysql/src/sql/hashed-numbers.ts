@@ -20,8 +20,8 @@ function indexOf(columns: Columns): Index {
   const index: Index = new Map();
   for (const row of columns) {
     const [table = '', column = '', type = ''] = row.map((it) => it.toLowerCase());
-    const tables = index.get(column) ?? new Map<string, boolean>();
-    index.set(column, tables.set(table, tables.get(table) !== false && NUMBER_TYPE.test(type)));
+    const tables = index.getOrInsert(column, new Map<string, boolean>());
+    tables.set(table, tables.get(table) !== false && NUMBER_TYPE.test(type));
   }
   indexes.set(columns, index);
   return index;

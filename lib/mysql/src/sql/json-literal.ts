@@ -40,8 +40,7 @@ export function jsonLiteral(value: Buffer, types: readonly string[] | null, spil
   const columns = new Map<string, { alias: string; literals: string[] }>();
   const read = ({ literal, column }: Scalar): string => {
     if (column === undefined) return literal;
-    const group = columns.get(column) ?? { alias: `t${columns.size}`, literals: [] };
-    columns.set(column, group);
+    const group = columns.getOrInsert(column, { alias: `t${columns.size}`, literals: [] });
     return `${group.alias}.a->'$[${group.literals.push(literal) - 1}]'`;
   };
   let at = 0;

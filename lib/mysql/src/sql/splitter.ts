@@ -188,9 +188,7 @@ function ordinaryText(delimiter: string, dialect: Dialect): RegExp {
   const plain = String.raw`[^'"\x60#/\\\-\x${first}${isWide ? '\\x81-\\xfe' : ''}]+`;
   const string = String.raw`'[^'\\]*(?:\\[^][^'\\]*){0,200}'`;
   const source = `(?:${plain}${isWide || !dialect.backslashEscapes ? '' : `|${string}`}){0,200}`;
-  const pattern = ORDINARY.get(source) ?? new RegExp(source, 'y');
-  ORDINARY.set(source, pattern);
-  return pattern;
+  return ORDINARY.getOrInsertComputed(source, () => new RegExp(source, 'y'));
 }
 
 function countLines(text: string): number {

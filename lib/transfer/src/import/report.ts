@@ -55,8 +55,7 @@ export class Report {
   }
 
   changed({ kind, detail }: Change): void {
-    const entry = this.#changes.get(kind) ?? { times: 0, details: new Set() };
-    this.#changes.set(kind, entry);
+    const entry = this.#changes.getOrInsertComputed(kind, () => ({ times: 0, details: new Set() }));
     entry.times += 1;
     if (detail !== undefined && entry.details.size <= DETAILS_SHOWN) entry.details.add(detail);
   }

@@ -20,10 +20,10 @@ export async function readForeignKeys(connection: ByteConnection): Promise<Forei
   const usage = await connection.rows(
     'SELECT CONSTRAINT_SCHEMA, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL ORDER BY ORDINAL_POSITION',
   );
-  const columns = new Map<string, ForeignKey['columns']>();
+  const columns = new Map<string, [string, string][]>();
   for (const [schema = '', name = '', own = '', other = ''] of usage) {
     const key = quoteName(schema, name);
-    columns.set(key, [...(columns.get(key) ?? []), [own, other]]);
+    columns.getOrInsert(key, []).push([own, other]);
   }
   return keys.map(([schema = '', name = '', child = '', of = '', parent = '', del, update]) => ({
     name,

@@ -119,7 +119,7 @@ class Runner implements Shared {
     turn.beat(progress, () => this.stop.abort());
     // A failed renewal must not end the work. The scratch cluster lasts a day without one.
     const renew = (): Promise<void> => this.mark().catch(() => {});
-    const renewals = setInterval(() => void renew(), IN_USE_EVERY_MS);
+    using _renewals = setInterval(() => void renew(), IN_USE_EVERY_MS);
     try {
       const end = await attempt.run(request.ageMs);
       await renew();
@@ -127,8 +127,6 @@ class Runner implements Shared {
     } catch (error) {
       turn.requireHeld();
       throw error;
-    } finally {
-      clearInterval(renewals);
     }
   }
 

@@ -42,8 +42,7 @@ export class Turn implements AsyncDisposable {
       await limitSilence(session);
       const server = await session.value(SERVER);
       const hasMoved = async (): Promise<boolean> => {
-        const other = await route.open();
-        await using _other = { [Symbol.asyncDispose]: () => other.end() };
+        await using other = await route.open();
         return (await other.value(SERVER)) !== server;
       };
       return new Turn(session, memory ?? storedRecord(session), hasMoved);

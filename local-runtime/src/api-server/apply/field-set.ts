@@ -20,14 +20,7 @@ export function isEmpty(set: FieldSet): boolean {
 
 export function insert(set: FieldSet, path: readonly string[]): void {
   let node = set;
-  for (const element of path) {
-    let next = node.children.get(element);
-    if (next === undefined) {
-      next = emptySet();
-      node.children.set(element, next);
-    }
-    node = next;
-  }
+  for (const element of path) node = node.children.getOrInsertComputed(element, emptySet);
   node.member = true;
 }
 

@@ -8,9 +8,8 @@ const SCALE = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
 function groupsOf(resources: readonly Resource[]): Map<string, Map<string, Resource[]>> {
   const groups = new Map<string, Map<string, Resource[]>>();
   for (const resource of resources) {
-    const versions = groups.get(resource.group) ?? new Map<string, Resource[]>();
-    versions.set(resource.version, [...(versions.get(resource.version) ?? []), resource]);
-    groups.set(resource.group, versions);
+    const versions = groups.getOrInsert(resource.group, new Map<string, Resource[]>());
+    versions.getOrInsert(resource.version, []).push(resource);
   }
   return groups;
 }

@@ -34,9 +34,7 @@ export class GarbageCollector {
   #index(key: string, { metadata }: KubeObject): void {
     this.#keysByUid.set(metadata.uid ?? '', key);
     for (const { uid } of metadata.ownerReferences ?? []) {
-      const known = this.#dependents.get(uid);
-      if (known === undefined) this.#dependents.set(uid, new Set([key]));
-      else known.add(key);
+      this.#dependents.getOrInsert(uid, new Set()).add(key);
     }
   }
 

@@ -27,11 +27,9 @@ export class CelEnvironment {
 
   /** @throws if the expression has a syntax error */
   compile(expression: string): ParseResult {
-    const known = this.#compiled.get(expression);
-    if (known !== undefined) return known;
-    const made = this.#environment.parse(expression);
-    this.#compiled.set(expression, made);
-    return made;
+    return this.#compiled.getOrInsertComputed(expression, () =>
+      this.#environment.parse(expression),
+    );
   }
 
   /** The syntax, name or type error of an expression, or null if it is valid. */

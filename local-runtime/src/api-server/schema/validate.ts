@@ -87,11 +87,7 @@ const expressions = new Map<string, RegExp>();
 
 /** Kubernetes uses RE2. The patterns of the operator's CRDs mean the same in JavaScript. */
 export function regularExpression(pattern: string): RegExp {
-  const known = expressions.get(pattern);
-  if (known !== undefined) return known;
-  const made = new RegExp(pattern);
-  expressions.set(pattern, made);
-  return made;
+  return expressions.getOrInsertComputed(pattern, () => new RegExp(pattern));
 }
 
 function checkNumber(value: number, schema: Schema, path: string): FieldError[] {

@@ -41,11 +41,9 @@ export class Store {
   #revision: number;
   #stagedRevision: number;
   #failure: Error | null = null;
-  #fail: (failure: Error) => void = () => {};
+  readonly #failed = Promise.withResolvers<Error>();
   /** Resolves when a journal write fails. All later writes fail until the server restarts. */
-  readonly failed = new Promise<Error>((resolve) => {
-    this.#fail = resolve;
-  });
+  readonly failed = this.#failed.promise;
 
   constructor(journal: Journal, content: JournalContent, options: StoreOptions = {}) {
     this.#journal = journal;
@@ -140,7 +138,7 @@ export class Store {
         // The state on disk is now unknown, so no further write is accepted or acknowledged.
         const why = `the journal cannot be written: ${messageOf(cause)}`;
         this.#failure = new Error(why, { cause });
-        this.#fail(this.#failure);
+        this.#failed.resolve(this.#failure);
         for (const one of [...batch, ...this.#pending]) one.failed(this.#failure);
         this.#pending = [];
       }

@@ -19,11 +19,7 @@ const parsed = new Map<string, Step[]>();
 
 /** Returns all values that match a path, in the subset of JSONPath that printer columns use. */
 export function findAll(value: unknown, path: string): unknown[] {
-  let steps = parsed.get(path);
-  if (steps === undefined) {
-    steps = parse(path);
-    parsed.set(path, steps);
-  }
+  const steps = parsed.getOrInsertComputed(path, parse);
   return steps.reduce<unknown[]>(
     (values, step) => values.flatMap((one) => follow(one, step)),
     [value],
