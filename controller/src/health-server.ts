@@ -1,7 +1,8 @@
 /** Serves probes and metrics over plain HTTP. It is read-only and exposes no secrets. */
 import { createServer } from 'node:http';
 import { listen } from '@radondb/runtime/http';
-import express from 'express';
+import { createProbeApp } from '@radondb/runtime/probes';
+import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
 
 export interface HealthServer {
@@ -14,24 +15,14 @@ export async function startHealthServer(options: {
   readonly host: string;
   readonly port: number;
   readonly registry: Registry;
+  readonly logger: Logger;
   readonly isReady: () => boolean;
 }): Promise<HealthServer> {
-  const { host, port, registry, isReady } = options;
-  const app = express();
-  app.disable('x-powered-by');
-  app.disable('etag');
-  app.get('/healthz', (_request, response) => {
-    response.type('text/plain').send('ok\n');
-  });
-  app.get('/readyz', (_request, response) => {
-    const ready = isReady();
-    response
-      .status(ready ? 200 : 503)
-      .type('text/plain')
-      .send(ready ? 'ok\n' : 'the caches have not synced yet\n');
-  });
-  app.get('/metrics', async (_request, response) => {
-    response.set('content-type', registry.contentType).send(await registry.metrics());
+  const { host, port, registry, logger, isReady } = options;
+  const app = createProbeApp({
+    health: () => ({ live: true, ready: isReady(), why: 'the caches have not synced yet' }),
+    metrics: () => registry.metrics(),
+    onMetricsError: (error) => logger.error({ err: error }, 'cannot collect the metrics'),
   });
   const server = createServer(app);
   server.headersTimeout = 10_000;

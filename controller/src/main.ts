@@ -91,6 +91,7 @@ async function run(settings: Settings, logger: Logger, quit: AbortSignal): Promi
   const health = await startHealthServer({
     ...listen,
     registry,
+    logger,
     isReady: () => sources.hasSynced,
   });
   logger.info({ port: health.port }, 'controller runs');

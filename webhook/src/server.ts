@@ -4,11 +4,11 @@ import { createServer, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { type KeyAndCertificate, readCertificate } from '@radondb/kube/x509';
 import { listen } from '@radondb/runtime/http';
+import { createProbeApp } from '@radondb/runtime/probes';
 import type { TlsSource } from './certificates/tls-source.ts';
 import { createWebhookHandler, type WebhookHandlerOptions } from './handler.ts';
 import { type Address, close } from './http/close.ts';
 import { guardConnections } from './http/connection-guard.ts';
-import { createHealthApp } from './http/health-app.ts';
 import { SILENT } from './log.ts';
 import { createWebhookMetrics } from './metrics.ts';
 import { KINDS } from './review/kinds/table.ts';
@@ -102,7 +102,14 @@ export async function startWebhook(options: WebhookOptions): Promise<RunningWebh
   };
   const health = createServer(
     { connectionsCheckingInterval: limits.checkMs },
-    createHealthApp({ whyNotReady, metrics: () => metrics.text() }),
+    createProbeApp({
+      health() {
+        const why = whyNotReady();
+        return { live: true, ready: why === undefined, why: why ?? '' };
+      },
+      metrics: () => metrics.text(),
+      onMetricsError: (error) => log.error({ err: error }, 'cannot collect the metrics'),
+    }),
   );
   applyLimits(health, limits);
   guardConnections(health, limits.maximumConnections);

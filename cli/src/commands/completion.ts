@@ -1,11 +1,12 @@
-import { Command, InvalidArgumentError } from 'commander';
-import { completionScript, SHELLS, type Shell } from '../completion/scripts.ts';
+import { Command } from 'commander';
+import { completionScript, type Shell, SHELLS } from '../completion/scripts.ts';
 import type { Context } from '../context.ts';
+import { oneOf } from '../option-values.ts';
 
 export function completionCommand(context: Context): Command {
   return new Command('completion')
     .description('Print a shell completion script')
-    .argument('<shell>', SHELLS.join(', '), parseShell)
+    .argument('<shell>', SHELLS.join(', '), oneOf(SHELLS))
     .addHelpText(
       'after',
       `
@@ -19,10 +20,4 @@ kubectl:     kubectl completes "kubectl radondb" by itself when kubectl_complete
     .action((shell: Shell) => {
       context.terminal.out(completionScript(shell));
     });
-}
-
-function parseShell(text: string): Shell {
-  const shell = SHELLS.find((it) => it === text);
-  if (shell !== undefined) return shell;
-  throw new InvalidArgumentError(`It must be one of ${SHELLS.join(', ')}.`);
 }

@@ -1,9 +1,10 @@
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
 import { EXIT, NotDoneError, UsageError } from '../exit-codes.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { requireCluster } from '../login.ts';
+import { wholeNumber } from '../option-values.ts';
 import { requireRuntime } from '../require-runtime.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 
@@ -16,7 +17,11 @@ export function dashboardCommand(context: Context): Command {
     new Command('dashboard')
       .description('Serve the status page, with charts of load and lag, on 127.0.0.1')
       .argument('[name]', 'limit to one cluster (default: all in the namespace)')
-      .option('--port <port>', 'port to listen on (Kubernetes only; default: any free)', parsePort),
+      .option(
+        '--port <port>',
+        'port to listen on (Kubernetes only; default: any free)',
+        wholeNumber(0, 65_535),
+      ),
   ).action(async (name: string | undefined, options: Options) => {
     if (isKube(context, options)) await serve(context, name, options);
     else await showLocalPage(context, name, options);
@@ -53,9 +58,4 @@ async function showLocalPage(
   const { page } = await (await requireRuntime(layout)).info();
   if (page === null) throw new NotDoneError('The status page has not started yet: try again');
   context.terminal.out(`Status page: ${page}\n`);
-}
-
-function parsePort(text: string): number {
-  if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number from 0 to 65535.');
 }

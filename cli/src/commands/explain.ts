@@ -1,6 +1,6 @@
 import { latestOfEachOutage } from '@radondb/api/status';
 import { messageOf } from '@radondb/runtime';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { operationLines } from '../explain/operations.ts';
 import { timelineLines } from '../explain/timeline.ts';
@@ -9,6 +9,7 @@ import type { KubeAccess } from '../kube/connect.ts';
 import { explainKubeError } from '../kube/explain-error.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
+import { wholeNumber } from '../option-values.ts';
 import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
 import { toYaml } from '../yaml-documents.ts';
 
@@ -22,7 +23,7 @@ export function explainCommand(context: Context): Command {
     new Command('explain')
       .description('Show the steps and timing of recent failovers, switchovers and operations')
       .argument('<name>', 'name of the cluster')
-      .option('--last <count>', 'number of entries to show, newest first', parseCount, 3)
+      .option('--last <count>', 'number of entries to show, newest first', wholeNumber(1, 99), 3)
       .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table'),
   ).action(async (name: string, options: Options) => {
     await withAccess(context, options, (access) => explain(context, access, name, options));
@@ -81,9 +82,4 @@ function render(
       if (failovers.length === 0) return `${name}: no change of primary has been reported yet\n`;
       return `${failovers.map((it, index) => timelineLines(it, terminal, index === 0).join('\n')).join('\n\n')}\n`;
   }
-}
-
-function parseCount(text: string): number {
-  if (/^[1-9]\d?$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number from 1 to 99.');
 }

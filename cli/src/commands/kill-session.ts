@@ -1,8 +1,9 @@
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
+import { wholeNumber } from '../option-values.ts';
 import { AGENT_CALL, withMemberAgent } from '../top/member-agent.ts';
 
 export function killSessionCommand(context: Context): Command {
@@ -11,7 +12,7 @@ export function killSessionCommand(context: Context): Command {
       .description('Close a client session, even when the server is at max_connections')
       .argument('<name>', 'name of the cluster')
       .argument('<member>', 'name of the member')
-      .argument('<id>', 'session ID that top shows for this member', parseId),
+      .argument('<id>', 'session ID that top shows for this member', wholeNumber(1, 2 ** 32 - 1)),
   ).action(async (name: string, member: string, id: number, options: KubeOptions) => {
     await withAccess(context, options, async (access) => {
       const cluster = await getCluster(access, name);
@@ -21,9 +22,4 @@ export function killSessionCommand(context: Context): Command {
       context.terminal.out(`${name}: closed session ${id} of ${user} on ${member}\n`);
     });
   });
-}
-
-function parseId(text: string): number {
-  if (/^[1-9]\d*$/.test(text) && Number(text) < 2 ** 32) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number from 1 to 4294967295.');
 }

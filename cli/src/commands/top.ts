@@ -1,13 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '@radondb/runtime';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { withKubeOptions } from '../kube/kube-options.ts';
+import { wholeNumber } from '../option-values.ts';
 import { createScreen } from '../output/screen.ts';
 import { parseTimeOrAge } from '../restore/options.ts';
 import { activityLines } from '../top/render.ts';
-import { type WatchOptions, watchActivity } from '../top/watch.ts';
+import { watchActivity, type WatchOptions } from '../top/watch.ts';
 
 const SHORTEST_INTERVAL_MS = 500;
 
@@ -43,7 +44,7 @@ export function topCommand(context: Context): Command {
           .choices(['recent', 'total'])
           .default('recent'),
       )
-      .option('--limit <count>', 'most rows in each table', parseLimit, 10)
+      .option('--limit <count>', 'most rows in each table', wholeNumber(1, 9_999), 10)
       .addOption(
         new Option('-o, --output <format>', 'output format')
           .choices(['table', 'json'])
@@ -97,9 +98,4 @@ async function top(context: Context, options: Options): Promise<void> {
 
 function parseTimeMs(text: string): number {
   return parseTimeOrAge(text.replace(/^(\d{1,4})d/, (_, days) => `${24 * days}h`)) / 1_000;
-}
-
-function parseLimit(text: string): number {
-  if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number from 1 to 9999.');
 }

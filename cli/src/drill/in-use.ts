@@ -15,9 +15,8 @@ export function keepInUse(access: KubeAccess, plan: Plan): Disposable {
       metadata: { uid: metadata.uid, annotations },
     });
   };
-  const timer = setInterval(() => {
+  return setInterval(() => {
     // The next renewal repeats one that has failed, and the steps report a lasting problem.
     for (const name of [plan.name, plan.copy.name]) renew(name).catch(() => undefined);
   }, IN_USE_EVERY_MS);
-  return { [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -1,14 +1,10 @@
 import { clientCnf, type Login } from '@radondb/api';
-import { InvalidArgumentError } from 'commander';
+import { oneOf } from '../option-values.ts';
 
 export const CREDENTIAL_FORMATS = ['dsn', 'env', 'mycnf', 'json'] as const;
 export type CredentialFormat = (typeof CREDENTIAL_FORMATS)[number];
 
-export function parseCredentialFormat(text: string): CredentialFormat {
-  const format = CREDENTIAL_FORMATS.find((it) => it === text);
-  if (format !== undefined) return format;
-  throw new InvalidArgumentError(`It must be one of ${CREDENTIAL_FORMATS.join(', ')}.`);
-}
+export const parseCredentialFormat = oneOf(CREDENTIAL_FORMATS);
 
 export function formatLogin(login: Login, format: CredentialFormat): string {
   switch (format) {

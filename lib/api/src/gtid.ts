@@ -6,6 +6,7 @@ export {
   firstGtids,
   gapsOfUuid,
   gtidsOfUuid,
+  gtidsOverlap,
   intersectGtids,
   isEmptyGtids,
   subtractGtids,

@@ -36,6 +36,11 @@ export function intersectGtids(a: GtidSet, b: GtidSet): GtidSet {
   return mapSources(a, (tsid, list) => intersectIntervals(list, both.get(tsid) ?? []));
 }
 
+/** Whether a transaction is in both sets. */
+export function gtidsOverlap(a: GtidSet, b: GtidSet): boolean {
+  return !isEmptyGtids(intersectGtids(a, b));
+}
+
 /** Whether `a` ⊇ `b`: every transaction of `b` is in `a`. True when `b` is empty. */
 export function containsGtids(a: GtidSet, b: GtidSet): boolean {
   const whole = intervalsOf(a);

@@ -6,6 +6,7 @@ import {
   USER_PATTERN,
   userMessage,
 } from '../v1/identifiers.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { ChangeRule, UserRule } from './rule.ts';
 
 const FIELD = 'spec.user';
@@ -17,30 +18,22 @@ export const checkUserName: UserRule = ({ spec: { user, personal } }) => {
   const lower = user.toLowerCase();
   if (RESERVED_USERS.some((name) => name === lower) || hasReservedPrefix(user)) {
     return [
-      {
-        field: FIELD,
-        reason: 'FieldValueForbidden',
-        message: `${user} is a reserved account name (root, mysql.…, radondb_…): choose another name`,
-      },
+      forbidden(
+        FIELD,
+        `${user} is a reserved account name (root, mysql.…, radondb_…): choose another name`,
+      ),
     ];
   }
   if (user.length <= USER_LENGTH && pattern.test(user)) return [];
-  return [
-    {
-      field: FIELD,
-      reason: 'FieldValueInvalid',
-      message: `${userMessage}, not ${JSON.stringify(user)}`,
-    },
-  ];
+  return [invalid(FIELD, `${userMessage}, not ${JSON.stringify(user)}`)];
 };
 
 export const checkUserNameKept: ChangeRule<CompleteMysqlUser> = (before, after) =>
   before.spec.user === after.spec.user
     ? []
     : [
-        {
-          field: FIELD,
-          reason: 'FieldValueForbidden',
-          message: `cannot be changed: restore ${before.spec.user}, and create another MysqlUser for the other name`,
-        },
+        forbidden(
+          FIELD,
+          `cannot be changed: restore ${before.spec.user}, and create another MysqlUser for the other name`,
+        ),
       ];

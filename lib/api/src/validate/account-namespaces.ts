@@ -1,3 +1,4 @@
+import { forbidden } from './problems.ts';
 import type { ProblemRule } from './rule.ts';
 
 const FIELD = 'spec.accounts.namespaces.selector';
@@ -14,11 +15,5 @@ export const checkAccountNamespaces: ProblemRule = ({ spec }) => {
     ];
   }
   if (from === 'Selector' || selector === undefined) return [];
-  return [
-    {
-      field: FIELD,
-      reason: 'FieldValueForbidden',
-      message: `is valid only with from: Selector, not ${from}: remove one of them`,
-    },
-  ];
+  return [forbidden(FIELD, `is valid only with from: Selector, not ${from}: remove one of them`)];
 };

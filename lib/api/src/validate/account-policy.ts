@@ -1,12 +1,13 @@
+import { parseDurationMs } from '../duration.ts';
 import { parseTimeUs } from '../restore-point.ts';
-import { forbidden } from './problems.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { UserRule } from './rule.ts';
 import { checkSchedule } from './schedule.ts';
 
 export const checkExpiry: UserRule = ({ spec: { expiresAt } }) =>
   expiresAt === undefined || parseTimeUs(expiresAt) !== null
     ? []
-    : [{ field: 'spec.expiresAt', reason: 'FieldValueInvalid', message: 'is not a valid time' }];
+    : [invalid('spec.expiresAt', 'is not a valid time')];
 
 export const checkPasswordRotation: UserRule = ({ spec }) => {
   const path = 'spec.passwordRotation';
@@ -33,4 +34,24 @@ export const checkAudit: UserRule = ({ metadata, spec: { audit, administrator, c
           `is allowed only in the namespace of the cluster, ${clusterRef.namespace}, because it slows down all accounts`,
         ),
       ];
+};
+
+const WEEK_MS = 168 * 3_600_000;
+
+export const checkKeepOldPassword: UserRule = ({ spec }) =>
+  parseDurationMs(spec.keepOldPassword) <= WEEK_MS
+    ? []
+    : [invalid('spec.keepOldPassword', 'must be at most 168h (one week)')];
+
+export const checkAdministrator: UserRule = ({ metadata: { namespace }, spec }) => {
+  if (spec.administrator !== true) return [];
+  const home = spec.clusterRef.namespace;
+  const messages = [
+    // A manifest gets its namespace when it is applied, and is checked again then.
+    (namespace ?? home) !== home &&
+      `is allowed only in the namespace of the cluster, ${home}, because the account controls every schema`,
+    spec.binlogAccess === true &&
+      'cannot be combined with binlogAccess, because the account could pass its access on: declare another MysqlUser for the binary log',
+  ];
+  return messages.flatMap((message) => (message ? forbidden('spec.administrator', message) : []));
 };

@@ -1,5 +1,6 @@
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { MysqlUser } from '../v1/mysql-user.ts';
+import { forbidden } from './problems.ts';
 import type { FieldWarning } from './rule.ts';
 
 /** What the operator did not create belongs to the cluster's owner, and not to any tenant. */
@@ -13,7 +14,7 @@ export function checkAdopt({
   // A manifest gets its namespace when it is applied, and is checked again then.
   if (adopt !== true || namespace === undefined || namespace === clusterRef.namespace) return [];
   const message = `is allowed only in the namespace of the cluster, ${clusterRef.namespace}`;
-  return [{ field: 'spec.adopt', reason: 'FieldValueForbidden', message }];
+  return [forbidden('spec.adopt', message)];
 }
 
 /**

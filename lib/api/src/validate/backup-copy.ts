@@ -3,6 +3,7 @@ import { storesOverlap } from '../v1/backup-copy.ts';
 import { credentialsSecretOf } from '../v1/backup-store.ts';
 import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import { checkStore } from './backup-store.ts';
+import { invalid } from './problems.ts';
 
 const FIELD = 'spec.backup.copy.store';
 
@@ -11,9 +12,7 @@ export function checkBackupCopy({ store, copy }: ClusterBackupSpec): readonly Fi
   if (copy === undefined) return [];
   const problems = checkStore(copy.store, FIELD);
   if (problems.length > 0) return problems;
-  const refuse = (message: string): readonly FieldProblem[] => [
-    { field: FIELD, reason: 'FieldValueInvalid', message },
-  ];
+  const refuse = (message: string): readonly FieldProblem[] => [invalid(FIELD, message)];
   if (store.volume !== undefined && store.volume.claimName === copy.store.volume?.claimName)
     return refuse('must not use the claim of spec.backup.store, which the members mount');
   if (storesOverlap(store, copy.store))

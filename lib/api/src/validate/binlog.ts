@@ -2,14 +2,14 @@ import { BINLOG_PORT } from '../agent-protocol/binlog-endpoint.ts';
 import { expiryOf } from '../binlog-retention.ts';
 import { parseDurationMs } from '../duration.ts';
 import { fieldPath } from '../schema/field-problem.ts';
-import { forbidden } from './problems.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { ProblemRule, UserRule, WarningRule } from './rule.ts';
 
 export const checkBinlogAge: ProblemRule = ({ spec }) => {
   const maxAge = spec.binlog?.maxAge;
   if (maxAge === undefined || parseDurationMs(maxAge) >= 60_000) return [];
   const message = 'must be at least 1m';
-  return [{ field: 'spec.binlog.maxAge', reason: 'FieldValueInvalid', message }];
+  return [invalid('spec.binlog.maxAge', message)];
 };
 
 export const warnOfBinlogExpiry: WarningRule = ({ spec }) => {

@@ -5,8 +5,9 @@ import { fits } from '../my-cnf/memory.ts';
 import { readVariableName } from '../my-cnf/variable-name.ts';
 import { configText, wholeNumber } from '../my-cnf/variable-value.ts';
 import { NANO, parseQuantity } from '../quantity.ts';
-import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
+import { fieldPath, type FieldProblem } from '../schema/field-problem.ts';
 import { memoryShortage } from '../worker-memory.ts';
+import { invalid } from './problems.ts';
 import type { FieldWarning, WarningRule } from './rule.ts';
 
 /** The pool fills gradually, so an oversized one causes an OOM kill only hours after the change. */
@@ -58,11 +59,12 @@ export function checkBufferPool(
     .filter(([written]) => readVariableName(written).modern === 'innodb_buffer_pool_size')
     .filter(([written, value]) => settingsInUse[written] !== value)
     .filter(([, value]) => (wholeNumber(configText(value)) ?? 0n) * NANO >= parseQuantity(limit))
-    .map(([written]) => ({
-      field: fieldPath(['spec', 'mysql', 'config', written]),
-      reason: 'FieldValueInvalid',
-      message: `must be less than the memory limit (${limit}): remove it to get a size that fits`,
-    }));
+    .map(([written]) =>
+      invalid(
+        fieldPath(['spec', 'mysql', 'config', written]),
+        `must be less than the memory limit (${limit}): remove it to get a size that fits`,
+      ),
+    );
 }
 
 function takesTooMuch(pool: string, limit: string | number): boolean {

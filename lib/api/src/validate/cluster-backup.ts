@@ -1,9 +1,9 @@
 import { parseDurationMs } from '../duration.ts';
 import { parseQuantity } from '../quantity.ts';
-import type { FieldProblem } from '../schema/field-problem.ts';
 import { DEFAULT_ARCHIVE_INTERVAL } from '../v1/cluster-backup.ts';
 import { checkBackupCopy } from './backup-copy.ts';
 import { checkStore } from './backup-store.ts';
+import { invalid } from './problems.ts';
 import { checkAmounts } from './resources.ts';
 import type { ProblemRule } from './rule.ts';
 
@@ -17,12 +17,8 @@ export const checkBackup: ProblemRule = ({ spec: { backup } }) => {
     ...checkBackupCopy(backup),
     ...checkAmounts('spec.backup.job.resources', { requests: {}, limits: {}, ...job?.resources }),
     ...(intervalMs < 100 || intervalMs > 60_000
-      ? [invalid('archive.interval', 'must be between 100ms and 1m')]
+      ? [invalid('spec.backup.archive.interval', 'must be between 100ms and 1m')]
       : []),
-    ...(isTooSlow ? [invalid('job.maxBandwidth', 'must be at least 1Mi')] : []),
+    ...(isTooSlow ? [invalid('spec.backup.job.maxBandwidth', 'must be at least 1Mi')] : []),
   ];
 };
-
-function invalid(field: string, message: string): FieldProblem {
-  return { field: `spec.backup.${field}`, reason: 'FieldValueInvalid', message };
-}

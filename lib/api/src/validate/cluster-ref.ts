@@ -1,5 +1,6 @@
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { ClusterReference } from '../v1/cluster-ref.ts';
+import { forbidden } from './problems.ts';
 
 /** Compares the references without defaults. The default namespace cannot change anyway. */
 export function checkClusterKept(
@@ -9,10 +10,9 @@ export function checkClusterKept(
   if (before.name === after.name && before.namespace === after.namespace) return [];
   const old = [before.namespace, before.name].filter((part) => part !== undefined).join('/');
   return [
-    {
-      field: 'spec.clusterRef',
-      reason: 'FieldValueForbidden',
-      message: `cannot be changed: restore ${old}, and create another object for the other cluster`,
-    },
+    forbidden(
+      'spec.clusterRef',
+      `cannot be changed: restore ${old}, and create another object for the other cluster`,
+    ),
   ];
 }

@@ -6,6 +6,7 @@ import {
 } from '../names.ts';
 import { OPERATION_ANNOTATIONS } from '../operations/annotations.ts';
 import type { MysqlUser } from '../v1/mysql-user.ts';
+import { invalid } from './problems.ts';
 import type { FieldWarning, UserRule } from './rule.ts';
 
 const NAME_LENGTH = 253;
@@ -19,7 +20,7 @@ const CLUSTER_SECRETS = [
 export const checkConnectionSecret: UserRule = ({ metadata, spec }) => {
   const { connectionSecretName: name, passwordSecretRef, clusterRef } = spec;
   const refuse = (message: string): ReturnType<UserRule> => [
-    { field: 'spec.connectionSecretName', reason: 'FieldValueInvalid', message },
+    invalid('spec.connectionSecretName', message),
   ];
   if (name === undefined) return [];
   if (name.length > NAME_LENGTH)

@@ -12,6 +12,7 @@ import {
   TABLE_PRIVILEGES,
   USAGE,
 } from '../v1/privileges.ts';
+import { invalid } from './problems.ts';
 import type { UserRule } from './rule.ts';
 
 const KNOWN = [...SCHEMA_PRIVILEGES, ...GLOBAL_PRIVILEGES, 'ALL'];
@@ -112,12 +113,10 @@ function checkGrantOptions(grants: readonly Grant[]): readonly FieldProblem[] {
       const before = first.getOrInsert(place, withGrantOption);
       if (before === withGrantOption) return [];
       return [
-        {
-          field: `spec.grants[${index}].withGrantOption`,
-          reason: 'FieldValueInvalid',
-          message:
-            'differs from another grant on the same object, but MySQL stores only one value: use the same value in both',
-        },
+        invalid(
+          `spec.grants[${index}].withGrantOption`,
+          'differs from another grant on the same object, but MySQL stores only one value: use the same value in both',
+        ),
       ];
     },
   );

@@ -1,16 +1,14 @@
 import { canonicalNetwork, isIP, isIPv4 } from '../ip.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { MysqlUser } from '../v1/mysql-user.ts';
-import { forbidden } from './problems.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { UserRule } from './rule.ts';
 
 /** Rejects hosts that pass the schema's pattern but can never match a client. */
 export const checkHosts: UserRule = ({ spec: { hosts } }) =>
   hosts.flatMap((host, index): readonly FieldProblem[] => {
     const wrong = hostProblem(host);
-    return wrong === undefined
-      ? []
-      : [{ field: `spec.hosts[${index}]`, reason: 'FieldValueInvalid', message: wrong }];
+    return wrong === undefined ? [] : [invalid(`spec.hosts[${index}]`, wrong)];
   });
 
 /** MySQL masks only the address of the client, and ignores an empty mask. */

@@ -1,4 +1,5 @@
 import type { FieldProblem } from '../schema/field-problem.ts';
+import { invalid } from './problems.ts';
 
 /** A requirement of a label selector or a node selector. Only the latter has Gt and Lt. */
 interface Requirement {
@@ -26,9 +27,7 @@ function checkRequirements(
 ): readonly FieldProblem[] {
   return requirements.flatMap(({ operator, values = [] }, index) => {
     const message = valuesProblem(operator, values);
-    return message === undefined
-      ? []
-      : [{ field: `${field}[${index}].values`, reason: 'FieldValueInvalid', message }];
+    return message === undefined ? [] : [invalid(`${field}[${index}].values`, message)];
   });
 }
 

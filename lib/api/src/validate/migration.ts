@@ -13,6 +13,7 @@ import {
 import { isMigrationOver } from '../v1/migration-status.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { CelRule } from '../v1/structural.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { ProblemRule, WarningRule } from './rule.ts';
 
 export const checkMigration: ProblemRule = ({ spec: { bootstrap, migration, sites } }) => {
@@ -61,7 +62,7 @@ function contradictionsIn(selection: SchemaSelection): FieldProblem[] {
   ];
   return checks
     .filter(([isBroken]) => isBroken)
-    .map(([, field, message]) => ({ field, reason: 'FieldValueInvalid', message }));
+    .map(([, field, message]) => invalid(field, message));
 }
 
 export const warnOfEarlyCutOver: WarningRule = ({ spec: { migration }, status }) => {
@@ -80,7 +81,7 @@ export function checkMigrationUpdate(
 ): readonly FieldProblem[] {
   const [old, now] = [before.spec.bootstrap, after.spec.bootstrap];
   const refuse = (message: string): readonly FieldProblem[] => [
-    { field: 'spec.bootstrap.migrate', reason: 'FieldValueForbidden', message },
+    forbidden('spec.bootstrap.migrate', message),
   ];
   if (old?.restore !== undefined && now?.migrate !== undefined)
     return refuse('can be set only when the cluster is created');
@@ -96,7 +97,7 @@ export function checkMigrationUpdate(
   if (now?.migrate !== undefined && isChanged && isFixed) {
     const message =
       'cannot be changed once the copy has started: delete the MysqlCluster and its volumes, and create it again';
-    return [{ field: SCHEMAS, reason: 'FieldValueForbidden', message }];
+    return [forbidden(SCHEMAS, message)];
   }
   if (old?.migrate === undefined || now?.migrate !== undefined) return [];
   if (now === undefined && isMigrationOver(before.status?.migration)) return [];

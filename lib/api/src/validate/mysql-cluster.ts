@@ -5,7 +5,6 @@ import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type MysqlCluster, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { checkAccountNamespaces } from './account-namespaces.ts';
-import { checkAutoscale } from './autoscale.ts';
 import {
   checkBinlogAge,
   checkBinlogPort,
@@ -18,18 +17,20 @@ import {
   warnOfNewWorker,
   warnOfWorkerMemory,
 } from './buffer-pool.ts';
-import { checkCertificateRemoved, suppliesCertificate } from './ciphers.ts';
 import { checkBackup } from './cluster-backup.ts';
 import { checkConfigOf } from './config.ts';
 import { warnOfEvenReplicas } from './even-replicas.ts';
-import { checkFailoverDelay } from './failover-delay.ts';
-import { warnOfFailoverOff } from './failover-off.ts';
 import { checkFixedSettings, warnOfFixedSettings } from './fixed-at-creation.ts';
-import { checkFlowControl } from './flow-control.ts';
 import { warnOfCascadeTriggers, warnOfForeignKeyUpgrade } from './foreign-keys.ts';
+import {
+  checkFailoverDelay,
+  checkFlowControl,
+  checkMaxLag,
+  checkQuorumLossTimeout,
+  warnOfDegrade,
+  warnOfFailoverOff,
+} from './ha.ts';
 import { checkInitSql, checkInitSqlUpdate } from './init-sql.ts';
-import { checkMaintenance } from './maintenance.ts';
-import { checkMaxLag } from './max-lag.ts';
 import {
   checkMigratedSchemas,
   checkMigration,
@@ -61,12 +62,12 @@ import {
 import { checkPodSettings, warnOfNewUser, warnOfRelayPort } from './pod-settings.ts';
 import { checkPrimary, warnOfAbsentVoters } from './primary.ts';
 import { newProblems } from './problems.ts';
-import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
-import { checkName, checkReadersDelay } from './readers.ts';
+import { checkAutoscale, checkName, checkReadersDelay } from './readers.ts';
 import { checkResources, warnOfCpuLimit } from './resources.ts';
 import { checkBootstrap, checkBootstrapUpdate } from './restore.ts';
 import { warnOfRiskySettings } from './risky-settings.ts';
 import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
+import { checkMaintenance, checkVerify } from './schedule.ts';
 import { checkSites, checkSitesUpdate, warnOfForcedSite } from './sites.ts';
 import {
   checkExpandMaximum,
@@ -75,8 +76,7 @@ import {
   checkStorageSize,
   warnOfReplacement,
 } from './storage.ts';
-import { checkTls } from './tls.ts';
-import { checkVerify } from './verify.ts';
+import { checkCertificateRemoved, checkTls, suppliesCertificate } from './tls.ts';
 
 const PROBLEM_RULES: readonly ProblemRule[] = [
   checkName,

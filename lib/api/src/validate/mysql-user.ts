@@ -2,16 +2,20 @@ import { applyUserDefaults } from '../defaults/mysql-user.ts';
 import { makeChecker } from '../schema/checker.ts';
 import { type MysqlUser, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { checkUserName, checkUserNameKept } from './account-name.ts';
-import { checkAudit, checkExpiry, checkPasswordRotation } from './account-policy.ts';
+import {
+  checkAdministrator,
+  checkAudit,
+  checkExpiry,
+  checkKeepOldPassword,
+  checkPasswordRotation,
+} from './account-policy.ts';
 import { checkAccountTls, checkCertificateNames } from './account-tls.ts';
-import { checkAdministrator } from './administrator.ts';
 import { checkAdopt, warnOfAdoptedDrop } from './adopt.ts';
 import { checkBinlogAccess } from './binlog.ts';
 import { checkClusterKept } from './cluster-ref.ts';
 import { checkConnectionSecret, warnOfRotation } from './connection-secret.ts';
 import { checkGrants } from './grants.ts';
 import { checkHostNetworks, checkHosts } from './hosts.ts';
-import { checkKeepOldPassword } from './keep-old-password.ts';
 import { checkPersonal, checkPersonalKept } from './personal.ts';
 import { newProblems } from './problems.ts';
 import type { ObjectValidation, UserRule } from './rule.ts';

@@ -2,6 +2,7 @@ import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { isNewerSeries } from '../series.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { ChangeRule, FieldWarning } from './rule.ts';
 
 /**
@@ -15,11 +16,10 @@ export function checkNoDowngrade(
 ): readonly FieldProblem[] {
   if (!isNewerSeries(before, after) || after === reached) return [];
   return [
-    {
-      field: 'spec.mysql.version',
-      reason: 'FieldValueForbidden',
-      message: `cannot be downgraded from ${before} to ${after}, because MySQL cannot read data of a newer series: restore "${before}", or restore a backup into a new cluster`,
-    },
+    forbidden(
+      'spec.mysql.version',
+      `cannot be downgraded from ${before} to ${after}, because MySQL cannot read data of a newer series: restore "${before}", or restore a backup into a new cluster`,
+    ),
   ];
 }
 
@@ -53,11 +53,10 @@ export const checkImageFollows: ChangeRule<CompleteMysqlCluster> = (
   now.version === old.version || now.image === undefined || now.image !== old.image
     ? []
     : [
-        {
-          field: 'spec.mysql.image',
-          reason: 'FieldValueInvalid',
-          message: `is still ${old.image}, the image for ${old.version}: set an image of ${now.version}, or remove the field (null) to use the default image`,
-        },
+        invalid(
+          'spec.mysql.image',
+          `is still ${old.image}, the image for ${old.version}: set an image of ${now.version}, or remove the field (null) to use the default image`,
+        ),
       ];
 
 /** Without `autoUpdate`, `spec.mysql.image` applies again. That is also how to revert a bad patch. */

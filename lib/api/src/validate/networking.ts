@@ -7,7 +7,7 @@ import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { NetworkPeer } from '../v1/network-policy.ts';
 import { CLIENT_SERVICES, type ClientService, serviceSettings } from '../v1/routing.ts';
 import { checkSelectorsIn } from './label-selector.ts';
-import { forbidden } from './problems.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { ChangeRule, ProblemRule, WarningRule } from './rule.ts';
 
 /** The Services for clients that this cluster has. */
@@ -129,5 +129,5 @@ function isNetwork(cidr: string): boolean {
 function checkNetwork(cidr: string, field: string): FieldProblem[] {
   if (isNetwork(cidr)) return [];
   const message = `must be a network such as 10.0.0.0/16 or fd00::/64, not ${cidr}`;
-  return [{ field, reason: 'FieldValueInvalid', message }];
+  return [invalid(field, message)];
 }

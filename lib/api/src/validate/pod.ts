@@ -1,6 +1,7 @@
-import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
+import { fieldPath, type FieldProblem } from '../schema/field-problem.ts';
 import { RESERVED_LABELS, RESERVED_PREFIX } from '../v1/pod.ts';
 import { checkSelectorsIn } from './label-selector.ts';
+import { forbidden } from './problems.ts';
 import type { ProblemRule } from './rule.ts';
 
 /**
@@ -25,11 +26,12 @@ function checkKeys(path: readonly string[], map: object = {}, more?: RegExp): Fi
     .filter(
       (key) => key.startsWith(RESERVED_PREFIX) || RESERVED_LABELS.includes(key) || more?.test(key),
     )
-    .map((key) => ({
-      field: fieldPath(['spec', ...path, key]),
-      reason: 'FieldValueForbidden',
-      message: `is set by ${more?.test(key) ? 'Kubernetes' : 'the operator'}: use another key`,
-    }));
+    .map((key) =>
+      forbidden(
+        fieldPath(['spec', ...path, key]),
+        `is set by ${more?.test(key) ? 'Kubernetes' : 'the operator'}: use another key`,
+      ),
+    );
 }
 
 export const checkTolerations: ProblemRule = ({ spec }) =>
@@ -73,7 +75,7 @@ export const checkMinDomains: ProblemRule = ({ spec }) =>
   spec.pod.topologySpreadConstraints.flatMap(({ minDomains, whenUnsatisfiable }, index) => {
     if (minDomains === undefined || whenUnsatisfiable === 'DoNotSchedule') return [];
     const field = `spec.pod.topologySpreadConstraints[${index}].minDomains`;
-    return [{ field, reason: 'FieldValueForbidden', message: 'is valid only with DoNotSchedule' }];
+    return [forbidden(field, 'is valid only with DoNotSchedule')];
   });
 
 export const checkSelectors: ProblemRule = ({ spec }) => [

@@ -1,12 +1,8 @@
-import { MAX_VOTERS, memberNames } from '../names.ts';
-import type { FieldProblem } from '../schema/field-problem.ts';
+import { memberNames, MAX_VOTERS } from '../names.ts';
+import { invalid } from './problems.ts';
 import type { ProblemRule, WarningRule } from './rule.ts';
 
 const ROLES = ['preferred', 'nonPromotable'] as const;
-
-function invalid(field: string, message: string): FieldProblem {
-  return { field: `spec.primary.${field}`, reason: 'FieldValueInvalid', message };
-}
 
 export const checkPrimary: ProblemRule = (cluster) => {
   const { primary, replicas } = cluster.spec;
@@ -15,19 +11,23 @@ export const checkPrimary: ProblemRule = (cluster) => {
   const unknown = ROLES.flatMap((role) =>
     (primary[role]?.members ?? []).flatMap((name, index) => {
       const message = `is not a voter of this cluster: voters are named ${possible[0]}, ${possible[1]} and so on`;
-      return possible.includes(name) ? [] : [invalid(`${role}.members[${index}]`, message)];
+      return possible.includes(name)
+        ? []
+        : [invalid(`spec.primary.${role}.members[${index}]`, message)];
     }),
   );
   const contradictions = (['members', 'zones'] as const).flatMap((list) =>
     (primary.preferred?.[list] ?? [])
       .filter((name) => primary.nonPromotable?.[list]?.includes(name))
-      .map((name) => invalid(`preferred.${list}`, `lists ${name}, which is also non-promotable`)),
+      .map((name) =>
+        invalid(`spec.primary.preferred.${list}`, `lists ${name}, which is also non-promotable`),
+      ),
   );
   const excluded = primary.nonPromotable?.members ?? [];
   const isNoneLeft =
     replicas > 0 && memberNames(cluster, replicas).every((name) => excluded.includes(name));
   const noneLeft = invalid(
-    'nonPromotable.members',
+    'spec.primary.nonPromotable.members',
     'leaves no promotable voter: remove a name, or increase spec.replicas',
   );
   return [...unknown, ...contradictions, ...(isNoneLeft ? [noneLeft] : [])];

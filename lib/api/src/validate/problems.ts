@@ -1,5 +1,9 @@
 import type { FieldProblem } from '../schema/field-problem.ts';
 
+export function invalid(field: string, message: string): FieldProblem {
+  return { field, reason: 'FieldValueInvalid', message };
+}
+
 export function forbidden(field: string, message: string): FieldProblem {
   return { field, reason: 'FieldValueForbidden', message };
 }
@@ -11,7 +15,7 @@ export function exactlyOne<Value extends object>(
 ): readonly FieldProblem[] {
   if (names.filter((name) => value[name] !== undefined).length === 1) return [];
   const message = `must have exactly one of ${names.join(', ')}`;
-  return [{ field, reason: 'FieldValueInvalid', message }];
+  return [invalid(field, message)];
 }
 
 /** The items of a list that repeat the `key` of an earlier one. */

@@ -2,6 +2,7 @@ import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
 import { parseQuantity } from '../quantity.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { ContainerAmounts } from '../v1/containers.ts';
+import { invalid } from './problems.ts';
 import type { ProblemRule, WarningRule } from './rule.ts';
 
 const MIN_MEMORY = '512Mi';
@@ -34,7 +35,7 @@ function checkProxyAmounts(resources: ContainerAmounts = {}): readonly FieldProb
   if (parseQuantity(limits.memory ?? MIN_PROXY_MEMORY) >= parseQuantity(MIN_PROXY_MEMORY))
     return checkAmounts(path, { requests, limits }, '0');
   const message = `must be at least ${MIN_PROXY_MEMORY}: the proxy runs out of memory with less`;
-  return [{ field: `${path}.limits.memory`, reason: 'FieldValueInvalid', message }];
+  return [invalid(`${path}.limits.memory`, message)];
 }
 
 export function checkAmounts(
@@ -44,11 +45,7 @@ export function checkAmounts(
 ): readonly FieldProblem[] {
   const problems: FieldProblem[] = [];
   const add = (field: string, message: string): void => {
-    problems.push({
-      field: `${path}.${field}`,
-      reason: 'FieldValueInvalid',
-      message,
-    });
+    problems.push(invalid(`${path}.${field}`, message));
   };
   for (const [part, { memory }] of Object.entries({ requests, limits })) {
     if (memory !== undefined && parseQuantity(memory) < parseQuantity(leastMemory)) {

@@ -5,6 +5,7 @@ import type { FieldProblem } from '../schema/field-problem.ts';
 import { DEFAULT_LOST_AFTER, LOST_AFTER_TOO_SHORT } from '../v1/lost-members.ts';
 import type { MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import { DEFAULT_STORAGE_SIZE, MAXIMUM_BELOW_SIZE } from '../v1/storage.ts';
+import { forbidden, invalid } from './problems.ts';
 import type { FieldWarning, ProblemRule } from './rule.ts';
 
 const MINIMUM = '1Gi';
@@ -12,25 +13,19 @@ const MINIMUM = '1Gi';
 export const checkStorageSize: ProblemRule = ({ spec }) =>
   parseQuantity(spec.storage.size) >= parseQuantity(MINIMUM)
     ? []
-    : [
-        {
-          field: 'spec.storage.size',
-          reason: 'FieldValueInvalid',
-          message: `must be at least ${MINIMUM}`,
-        },
-      ];
+    : [invalid('spec.storage.size', `must be at least ${MINIMUM}`)];
 
 export const checkExpandMaximum: ProblemRule = ({ spec: { storage } }) => {
   const { size, expand } = storage;
   if (expand === undefined || parseQuantity(expand.maximum) >= parseQuantity(size)) return [];
   const field = 'spec.storage.expand.maximum';
-  return [{ field, reason: 'FieldValueInvalid', message: MAXIMUM_BELOW_SIZE }];
+  return [invalid(field, MAXIMUM_BELOW_SIZE)];
 };
 
 export const checkLostAfter: ProblemRule = ({ spec: { ha } }) => {
   if (parseDurationMs(ha.replaceLostMembers?.after ?? DEFAULT_LOST_AFTER) >= 10_000) return [];
   const field = 'spec.ha.replaceLostMembers.after';
-  return [{ field, reason: 'FieldValueInvalid', message: LOST_AFTER_TOO_SHORT }];
+  return [invalid(field, LOST_AFTER_TOO_SHORT)];
 };
 
 /** Leaving the storage settings out of a manifest must not replace the volumes. */
@@ -40,7 +35,7 @@ export function checkStorageKept(
 ): readonly FieldProblem[] {
   const problems: FieldProblem[] = [];
   const refuse = (field: string, message: string): void => {
-    problems.push({ field: `spec.storage.${field}`, reason: 'FieldValueForbidden', message });
+    problems.push(forbidden(`spec.storage.${field}`, message));
   };
   const wasLarger = parseQuantity(old?.size ?? 0) > parseQuantity(DEFAULT_STORAGE_SIZE);
   if (now?.size === undefined && wasLarger)

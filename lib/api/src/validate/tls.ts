@@ -1,6 +1,8 @@
 import { isIP } from '../ip.ts';
+import { checkCiphers } from '../my-cnf/unworkable-values.ts';
 import { proxyName } from '../names.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import { ONE_CERTIFICATE_SOURCE } from '../v1/tls.ts';
 import type { ProblemRule } from './rule.ts';
 
@@ -33,3 +35,19 @@ export const checkTls: ProblemRule = ({ metadata, spec: { tls = {}, routing } })
   }
   return problems;
 };
+
+/** Only the key type of the operator's own certificate is known, which the ciphers must suit. */
+export function suppliesCertificate({ spec }: MysqlCluster): boolean {
+  return spec.tls?.secretName !== undefined || spec.tls?.certManager !== undefined;
+}
+
+/** The operator's certificate would reach all members at once, without a restart. */
+export function checkCertificateRemoved(
+  before: MysqlCluster,
+  after: MysqlCluster,
+): readonly FieldProblem[] {
+  if (!suppliesCertificate(before) || suppliesCertificate(after)) return [];
+  const config = after.spec.mysql?.config ?? {};
+  // Ciphers that have changed as well are already reported.
+  return checkCiphers(config, before.spec.mysql?.config).length > 0 ? [] : checkCiphers(config);
+}

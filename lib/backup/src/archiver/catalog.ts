@@ -89,9 +89,7 @@ export async function listSegments(
   timeline: string,
   call: StoreCall & CountRange = {},
 ): Promise<readonly SegmentRef[]> {
-  const segments: SegmentRef[] = [];
-  for await (const segment of segmentsIn(store, timeline, call, call)) segments.push(segment);
-  return segments;
+  return await Array.fromAsync(segmentsIn(store, timeline, call, call));
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Archives given transactions from a member's binlog, to fill a hole in the archive. */
-import { type GtidSet, intersectGtids, isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
+import { type GtidSet, gtidsOverlap, isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
 import { BinlogCursor } from './cursor.ts';
 import { type ArchiveTarget, readerOf, type Uploaded, uploadSegment } from './upload.ts';
 
@@ -22,7 +22,7 @@ export async function* fillHole(target: ArchiveTarget, hole: Hole): AsyncGenerat
   if (isEmptyGtids(wanted)) return;
   const options = { ...hole, dataFolder: target.dataFolder, reader: readerOf(target) };
   // Previous_gtids can lack the end of an XA transaction that is in the file before.
-  const isBefore = (previous: GtidSet): boolean => isEmptyGtids(intersectGtids(previous, wanted));
+  const isBefore = (previous: GtidSet): boolean => !gtidsOverlap(previous, wanted);
   const cursor = await BinlogCursor.open(options, isBefore, 1);
   while (!isEmptyGtids(wanted)) {
     const cut = await cursor.next({ wanted });
@@ -34,7 +34,5 @@ export async function* fillHole(target: ArchiveTarget, hole: Hole): AsyncGenerat
 
 /** Fills the whole hole. @returns the stored segments */
 export async function archiveGtids(target: ArchiveTarget, hole: Hole): Promise<Uploaded[]> {
-  const uploads: Uploaded[] = [];
-  for await (const uploaded of fillHole(target, hole)) uploads.push(uploaded);
-  return uploads;
+  return await Array.fromAsync(fillHole(target, hole));
 }

@@ -7,6 +7,7 @@ import {
   containsGtids,
   type GtidSet,
   gtidsOfUuid,
+  gtidsOverlap,
   intersectGtids,
   isEmptyGtids,
   parseGtidSet,
@@ -130,7 +131,7 @@ function tenureOf(writer: ArchiveWriter, parts: Tenure['parts']): Tenure {
     base,
   );
   const wrote = subtractGtids(gtidsOfUuid(all, writer.uuid), base);
-  const own = parts.filter((it) => overlap(wrote, it.gtids));
+  const own = parts.filter((it) => gtidsOverlap(wrote, it.gtids));
   const fromMs = own.reduce((ms, it) => Math.min(ms, startMsOf(it)), Infinity);
   const untilMs = parts.reduce((ms, it) => Math.max(ms, endMsOf(it)), 0);
   return { writer, parts, wrote, had: subtractGtids(all, wrote), fromMs, untilMs };
@@ -175,7 +176,7 @@ function liesOn(line: Line, backup: BackupManifest): boolean {
   const later = line.slice(index);
   return (
     containsGtids((later.at(-1) ?? next).had, extra) &&
-    !later.some((it) => overlap(extra, it.wrote))
+    !later.some((it) => gtidsOverlap(extra, it.wrote))
   );
 }
 
@@ -191,7 +192,7 @@ function mayBeOfRival(line: Line, all: readonly Tenure[], backup: BackupManifest
     .filter((it) => !line.includes(it))
     .some((rival) =>
       line.some(
-        (own) => overlap(intersectGtids(own.wrote, rival.wrote), gtids) && !isOf(own, rival),
+        (own) => gtidsOverlap(intersectGtids(own.wrote, rival.wrote), gtids) && !isOf(own, rival),
       ),
     );
 }
@@ -212,8 +213,4 @@ function archiveOf(line: Line, all: readonly Tenure[], archive: Archive): Archiv
   });
   const { marker } = archive;
   return { ...archive, spans, marker: marker && own.has(marker) ? marker : null };
-}
-
-function overlap(a: GtidSet, b: GtidSet): boolean {
-  return !isEmptyGtids(intersectGtids(a, b));
 }

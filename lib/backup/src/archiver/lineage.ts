@@ -6,6 +6,7 @@ import {
   countGtids,
   EMPTY_GTIDS,
   type GtidSet,
+  gtidsOverlap,
   intersectGtids,
   isEmptyGtids,
   parseGtidSet,
@@ -135,7 +136,7 @@ export function isSameCluster(
 
 /** Whether the data of both has one ancestor. Clusters that started empty share no GTID. */
 export function isRelated(a: TimelineContent, b: TimelineContent): boolean {
-  return isSameCluster(a, b) || !isEmptyGtids(intersectGtids(gtidsOf(a), gtidsOf(b)));
+  return isSameCluster(a, b) || gtidsOverlap(gtidsOf(a), gtidsOf(b));
 }
 
 /** When the timeline itself wrote to the store. Null if it has written nothing. */

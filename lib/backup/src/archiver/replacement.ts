@@ -3,13 +3,7 @@
 import { isEarlierIncarnation } from '@radondb/api';
 import type { LaterWrites } from '@radondb/api/agent-protocol';
 import type { Timeline } from '@radondb/api/backup';
-import {
-  countGtids,
-  type GtidSet,
-  intersectGtids,
-  isEmptyGtids,
-  subtractGtids,
-} from '@radondb/api/gtid';
+import { countGtids, type GtidSet, gtidsOverlap, subtractGtids } from '@radondb/api/gtid';
 import { listTimelines } from '../backups/catalog.ts';
 import { readRecords, writeRecord } from '../backups/records.ts';
 import type { Store, StoreCall } from '../store/store.ts';
@@ -53,7 +47,7 @@ export async function readLaterWrites(
     const branches = branchesOf(content);
     for (const it of branches.length === 0 ? [{ content }] : branches) {
       const end = endOf(it.content, branches);
-      if (end === undefined || isEmptyGtids(intersectGtids(end.gtids, gtids))) continue;
+      if (end === undefined || !gtidsOverlap(end.gtids, gtids)) continue;
       const transactions = countGtids(subtractGtids(end.gtids, gtids));
       const { atMs: untilMs, command } = end;
       if (transactions > 0)

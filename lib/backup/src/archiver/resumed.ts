@@ -9,22 +9,14 @@ import type { SegmentRef } from './format.ts';
  * all those that cover it, which no merge or repeated upload can cause.
  */
 export function resumedSegments(segments: readonly SegmentRef[]): (readonly SegmentRef[])[] {
-  return [...groupsOf(segments, 'source').values()].map(resumedIn).filter((it) => it.length > 0);
-}
-
-function groupsOf<Key extends keyof SegmentRef>(segments: readonly SegmentRef[], key: Key) {
-  const groups = new Map<SegmentRef[Key], SegmentRef[]>();
-  for (const segment of segments) {
-    const group = groups.getOrInsert(segment[key], []);
-    group.push(segment);
-  }
-  return groups;
+  const bySource = Map.groupBy(segments, ({ source }) => source);
+  return [...bySource.values()].map(resumedIn).filter((it) => it.length > 0);
 }
 
 function resumedIn(segments: readonly SegmentRef[]): readonly SegmentRef[] {
   const ordered = segments.toSorted((a, b) => a.lastCommitMs - b.lastCommitMs);
   let covered: readonly Pick<SegmentRef, 'from' | 'to'>[] = [];
-  for (const [atMs, same] of groupsOf(ordered, 'lastCommitMs')) {
+  for (const [atMs, same] of Map.groupBy(ordered, ({ lastCommitMs }) => lastCommitMs)) {
     const earlier = covered;
     for (const { from, to } of same) {
       if (from < to && earlier.some((it) => it.from <= from && to <= it.to))

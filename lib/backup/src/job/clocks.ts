@@ -1,7 +1,7 @@
 /** B8: a Job compares three clocks, so that a wrong one deletes nothing early. */
 import { randomBytes } from 'node:crypto';
 import { timelineFolder } from '@radondb/api/backup';
-import { type StoredObject, StoreError } from '../store/store.ts';
+import { StoreError } from '../store/store.ts';
 import type { Job } from './job.ts';
 
 /** Stores round their times, and the controller's is late by the start of the pod. */
@@ -63,8 +63,7 @@ async function readStoreClock({ store, timeline, signal }: Reader): Promise<numb
   let storedMs: number | undefined;
   try {
     await store.put(own, new Uint8Array(), { signal });
-    const objects: StoredObject[] = [];
-    for await (const object of store.list(folder, { signal })) objects.push(object);
+    const objects = await Array.fromAsync(store.list(folder, { signal }));
     storedMs = objects.find(({ key }) => key === own)?.modifiedMs;
     // Oldest first, because a bucket's lock ends in that order.
     for (const { key } of objects.toSorted((a, b) => a.modifiedMs - b.modifiedMs))

@@ -5,6 +5,7 @@ import {
   containsGtids,
   countGtids,
   type GtidSet,
+  gtidsOverlap,
   intersectGtids,
   isEmptyGtids,
   subtractGtids,
@@ -17,8 +18,8 @@ import {
   applyRelayFile,
   executedGtids,
   RELAY_FILE_PREFIX,
-  type ReplayServer,
   removeReplayChannel,
+  type ReplayServer,
 } from './applier.ts';
 import { RestoreError } from './errors.ts';
 import { type RelayFile, writeRelayFile } from './relay-file.ts';
@@ -84,7 +85,7 @@ export async function replaySpans(
     };
     let unchecked = file.statements;
     const onSucceeded = async (succeeded: GtidSet): Promise<void> => {
-      if (onUnchecked === undefined || isEmptyGtids(intersectGtids(unchecked, succeeded))) return;
+      if (onUnchecked === undefined || !gtidsOverlap(unchecked, succeeded)) return;
       // A stale GRANT is repeated without a GTID, so a crash could lose it and keep its GTID.
       await server.rows('FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS');
       unchecked = subtractGtids(unchecked, succeeded);

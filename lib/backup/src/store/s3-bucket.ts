@@ -24,9 +24,8 @@ import type { Bucket, Download, Finish, Page, Position, Query, Request, Upload }
 import { BucketStore } from './bucket-store.ts';
 import { partBytesFor } from './parts.ts';
 import { IDLE_TIMEOUT_MS } from './repeater.ts';
-import { createS3Client } from './s3-client.ts';
+import { createS3Client, signOnlyDigests } from './s3-client.ts';
 import { s3Failure } from './s3-errors.ts';
-import { signOnlyDigests } from './s3-unsigned-body.ts';
 import { type Store, StoreError, type StoreOptions } from './store.ts';
 import { type WrittenPart, writtenPart } from './written.ts';
 

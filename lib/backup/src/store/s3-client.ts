@@ -71,3 +71,15 @@ async function readAuthority(secret: Secret): Promise<string> {
     throw new StoreError('STORE_MISCONFIGURED', problem);
   }
 }
+
+/** The signature covers Content-MD5, which the store compares with the body. */
+export function signOnlyDigests(client: S3Client): void {
+  client.middlewareStack.add(
+    (next) => (call) => {
+      const { headers } = call.request as { headers: Record<string, string> };
+      if ('content-md5' in headers) headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD';
+      return next(call);
+    },
+    { step: 'build' },
+  );
+}

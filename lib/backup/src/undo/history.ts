@@ -10,6 +10,7 @@ import {
   EMPTY_GTIDS,
   type GtidSet,
   GtidSetBuilder,
+  gtidsOverlap,
   intersectGtids,
   isEmptyGtids,
   singleGtid,
@@ -81,7 +82,9 @@ export class History {
     const purged = await readPurged();
     const first = await this.#firstFile(files);
     const isPurged =
-      typeof start === 'number' ? first === null && !isEmptyGtids(purged) : overlap(purged, start);
+      typeof start === 'number'
+        ? first === null && !isEmptyGtids(purged)
+        : gtidsOverlap(purged, start);
     if (isPurged) {
       if (withArchive !== undefined)
         await withArchive((archive) => this.#readArchive(archive, purged));
@@ -109,7 +112,7 @@ export class History {
       const isEarlyEnough =
         typeof start === 'number'
           ? (await firstCommitUs(file)) <= start
-          : !overlap((await readPreviousGtids(file)) ?? start, start);
+          : !gtidsOverlap((await readPreviousGtids(file)) ?? start, start);
       if (isEarlyEnough) return index;
     }
     return null;
@@ -193,10 +196,6 @@ export class History {
   }
 }
 
-function overlap(a: GtidSet, b: GtidSet): boolean {
-  return !isEmptyGtids(intersectGtids(a, b));
-}
-
 /** The transactions before the first span to read. @throws UndoRefusal */
 function startIn(spans: readonly Span[], start: Start): GtidSet {
   const sorted = spans.toSorted((a, b) => countGtids(a.before) - countGtids(b.before));
@@ -204,7 +203,9 @@ function startIn(spans: readonly Span[], start: Start): GtidSet {
   const span =
     typeof start === 'number'
       ? (sorted.findLast(({ lastCommitMs }) => (lastCommitMs + 1) * 1_000 <= start) ?? sorted[0])
-      : sorted.find(({ gtids, before }) => overlap(gtids, start) && !overlap(before, start));
+      : sorted.find(
+          ({ gtids, before }) => gtidsOverlap(gtids, start) && !gtidsOverlap(before, start),
+        );
   if (span === undefined) throw new UndoRefusal(NOT_ARCHIVED);
   return span.before;
 }

@@ -1,6 +1,6 @@
 /** A snapshot of the source's rows, together with the definitions that belong to it. */
-import { type ByteConnection, findCorrections, SqlError } from '@radondb/mysql/client';
-import { isDropped, showCreateTable, withoutCounter } from '@radondb/mysql/rows';
+import { type ByteConnection, findCorrections } from '@radondb/mysql/client';
+import { nullIfDropped, showCreateTable, withoutCounter } from '@radondb/mysql/rows';
 import { type SchemaSelection, textLiteral } from '@radondb/mysql/sql';
 import { CopyError } from './copy-error.ts';
 import { openSnapshot, type SnapshotRequest } from './snapshot.ts';
@@ -28,6 +28,7 @@ interface SnapshotOptions {
 /** @throws CopyError */
 export async function takeSnapshot(sessions: Sessions, options: SnapshotOptions, report: Report) {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+    // An object that is dropped while it is read counts as a changed definition, not an error.
     const snapshot = await trySnapshot(sessions, options, report).catch(nullIfDropped);
     if (snapshot !== null) return snapshot;
   }
@@ -73,10 +74,4 @@ async function isSameTable(control: ByteConnection, table: SourceTable, wasRepla
   );
   const isSame = withoutCounter(create) === withoutCounter(table.create);
   return isSame && createdAt === table.createdAt && !(await wasReplaced(table));
-}
-
-/** An object that was dropped while it was read counts as a changed definition, not an error. */
-function nullIfDropped(error: unknown): null {
-  if (error instanceof SqlError && isDropped(error.errno)) return null;
-  throw error;
 }

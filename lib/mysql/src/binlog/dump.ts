@@ -1,6 +1,6 @@
 /** Reads the binlog of a running server over the replication protocol. */
 import { crc32 } from 'node:zlib';
-import { formatGtidSet, type Gtid, type GtidSet } from '@radondb/api/gtid';
+import type { Gtid, GtidSet } from '@radondb/api/gtid';
 import { ByteInput } from './byte-input.ts';
 import {
   CHECKSUM_BYTES,
@@ -9,7 +9,7 @@ import {
   isGtidEvent,
   readHeader,
 } from './event-types.ts';
-import { decodeGtidEvent } from './gtid-events.ts';
+import { decodeGtidEvent, encodeGtidSet } from './gtid-events.ts';
 import { unpackPayload } from './payload.ts';
 
 export interface DumpedEvent {
@@ -26,7 +26,6 @@ export const BEFORE_DUMP = "SET @master_binlog_checksum = 'NONE', @source_binlog
 export const COM_BINLOG_DUMP_GTID = 0x1e;
 export const DUMP_FLAGS = Object.freeze({ stopAtEnd: 1, heartbeatV2: 2 });
 const FIRST_POSITION = 4;
-const TAGGED_FORMAT = 1n;
 
 export interface DumpOptions {
   readonly stopsAtEnd?: boolean;
@@ -54,36 +53,6 @@ export function dumpRequest(
   head.writeUInt32LE(FIRST_POSITION, 11);
   head.writeUInt32LE(gtids.length, 19);
   return Buffer.concat([head.subarray(0, 11), Buffer.from(file), head.subarray(11), gtids]);
-}
-
-/** The inverse of `decodePreviousGtids`. */
-export function encodeGtidSet(set: GtidSet): Buffer {
-  const sources = (formatGtidSet(set).match(/[^,]+/g) ?? []).flatMap((part) => {
-    const [uuid = '', ...pieces] = part.split(':');
-    const groups = [{ uuid, tag: '', bounds: [] as bigint[] }];
-    for (const piece of pieces) {
-      const [first = '', last = first] = piece.split('-');
-      if (/^\d/.test(piece)) groups.at(-1)?.bounds.push(BigInt(first), BigInt(last) + 1n);
-      else groups.push({ uuid, tag: piece, bounds: [] });
-    }
-    return groups.filter(({ bounds }) => bounds.length > 0);
-  });
-  const hasTags = sources.some(({ tag }) => tag !== '');
-  const count = BigInt(sources.length);
-  return Buffer.concat([
-    uint64(hasTags ? (TAGGED_FORMAT << 56n) | (count << 8n) | TAGGED_FORMAT : count),
-    ...sources.flatMap(({ uuid, tag, bounds }) => [
-      Buffer.from(uuid.replaceAll('-', ''), 'hex'),
-      ...(hasTags ? [Buffer.from([tag.length << 1]), Buffer.from(tag)] : []),
-      ...[BigInt(bounds.length / 2), ...bounds].map(uint64),
-    ]),
-  ]);
-}
-
-function uint64(value: bigint): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigUInt64LE(value);
-  return bytes;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { type Gtid, type GtidSet, GtidSetBuilder } from '@radondb/api/gtid';
+import { formatGtidSet, type Gtid, type GtidSet, GtidSetBuilder } from '@radondb/api/gtid';
 import { EVENT_TYPE } from './event-types.ts';
 import { VarlenReader } from './varlen.ts';
 
@@ -70,6 +70,36 @@ export function decodePreviousGtids(body: Buffer): GtidSet {
     }
   }
   return builder.build();
+}
+
+/** The inverse of `decodePreviousGtids`. */
+export function encodeGtidSet(set: GtidSet): Buffer {
+  const sources = (formatGtidSet(set).match(/[^,]+/g) ?? []).flatMap((part) => {
+    const [uuid = '', ...pieces] = part.split(':');
+    const groups = [{ uuid, tag: '', bounds: [] as bigint[] }];
+    for (const piece of pieces) {
+      const [first = '', last = first] = piece.split('-');
+      if (/^\d/.test(piece)) groups.at(-1)?.bounds.push(BigInt(first), BigInt(last) + 1n);
+      else groups.push({ uuid, tag: piece, bounds: [] });
+    }
+    return groups.filter(({ bounds }) => bounds.length > 0);
+  });
+  const hasTags = sources.some(({ tag }) => tag !== '');
+  const count = BigInt(sources.length);
+  return Buffer.concat([
+    uint64(hasTags ? (TAGGED_FORMAT << 56n) | (count << 8n) | TAGGED_FORMAT : count),
+    ...sources.flatMap(({ uuid, tag, bounds }) => [
+      Buffer.from(uuid.replaceAll('-', ''), 'hex'),
+      ...(hasTags ? [Buffer.from([tag.length << 1]), Buffer.from(tag)] : []),
+      ...[BigInt(bounds.length / 2), ...bounds].map(uint64),
+    ]),
+  ]);
+}
+
+function uint64(value: bigint): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64LE(value);
+  return bytes;
 }
 
 function toNumber(value: bigint): number {

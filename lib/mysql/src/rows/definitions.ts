@@ -132,7 +132,7 @@ export function isDropped(errno: number | null): boolean {
   return NO_SUCH_TABLE.includes(errno ?? 0);
 }
 
-function nullIfDropped(error: unknown): null {
+export function nullIfDropped(error: unknown): null {
   if (error instanceof SqlError && isDropped(error.errno)) return null;
   throw error;
 }

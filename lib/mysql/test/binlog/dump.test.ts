@@ -3,9 +3,9 @@ import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { collectGtids } from '@radondb/api/gtid';
 import * as fc from 'fast-check';
-import { dumpedEvents, encodeGtidSet } from '../../src/binlog/dump.ts';
+import { dumpedEvents } from '../../src/binlog/dump.ts';
 import { EVENT_TYPE, MAGIC_BYTES } from '../../src/binlog/event-types.ts';
-import { decodePreviousGtids } from '../../src/binlog/gtid-events.ts';
+import { decodePreviousGtids, encodeGtidSet } from '../../src/binlog/gtid-events.ts';
 import { readChangedRows } from '../../src/binlog/row-images.ts';
 import { LogBuilder } from './log-builder.ts';
 

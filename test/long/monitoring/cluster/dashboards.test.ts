@@ -40,6 +40,7 @@ async function serveControllerMetrics(kubeconfig, signal) {
     host: '127.0.0.1',
     port: 0,
     registry,
+    logger: console,
     isReady: () => true,
   });
   const ended = sources.run(signal).then(async () => {

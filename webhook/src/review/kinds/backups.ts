@@ -1,5 +1,5 @@
-import { BACKUP_KIND, BACKUP_SCHEDULE_KIND } from '@radondb/api/v1';
-import { validateBackup, validateBackupSchedule } from '@radondb/api/validate';
+import { BACKUP_KIND, BACKUP_SCHEDULE_KIND, RESTORE_KIND } from '@radondb/api/v1';
+import { validateBackup, validateBackupSchedule, validateRestore } from '@radondb/api/validate';
 import { clusterReferences } from './cluster-references.ts';
 import type { KindRules } from './kind-rules.ts';
 
@@ -14,4 +14,10 @@ export const backupScheduleRules: KindRules = {
   ...backupRules,
   kind: BACKUP_SCHEDULE_KIND,
   validate: validateBackupSchedule,
+};
+
+export const restoreRules: KindRules = {
+  ...backupRules,
+  kind: RESTORE_KIND,
+  validate: validateRestore,
 };

@@ -1,11 +1,10 @@
 import { API_VERSION } from '@radondb/api';
 import type { ObjectAddress } from '../admission-review.ts';
-import { backupRules, backupScheduleRules } from './backups.ts';
+import { backupRules, backupScheduleRules, restoreRules } from './backups.ts';
 import type { KindRules } from './kind-rules.ts';
 import { mysqlClusterRules } from './mysql-cluster.ts';
 import { mysqlDatabaseRules } from './mysql-database.ts';
 import { mysqlUserRules } from './mysql-user.ts';
-import { restoreRules } from './restore.ts';
 
 /** Every kind that is reviewed. */
 export const KINDS: readonly KindRules[] = [
