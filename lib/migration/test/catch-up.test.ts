@@ -32,7 +32,7 @@ test('the keys of a large event are stored in batches', async (t) => {
   ];
   t.mock.method(ByteConnection, 'open', async () => ({
     run() {},
-    close() {},
+    [Symbol.dispose]() {},
     replies: () => events,
   }));
   const read = ({ type, body }, onKey) => {
@@ -55,7 +55,7 @@ test('a stream that ends inside its last transaction is incomplete', async (t) =
   // A method that is mocked twice is not restored after the test.
   const open = t.mock.method(ByteConnection, 'open');
   const isComplete = async (events) => {
-    const source = { run() {}, close() {}, replies: () => events };
+    const source = { run() {}, [Symbol.dispose]() {}, replies: () => events };
     open.mock.mockImplementation(async () => source);
     const causes = [];
     const changes = { read() {}, giveUp: (cause) => causes.push(cause) };
