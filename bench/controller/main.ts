@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { create, put } from '../../lib/kube/test/support/direct.ts';
 import { FakeApiServer } from '../../lib/kube/test/support/fake-api-server.ts';
 import { bundleTo } from '../../test/support/install/bundle-to.ts';
 import type { FromSubject } from './subject.ts';
@@ -38,7 +37,8 @@ const server = await FakeApiServer.start();
 let subject: ChildProcess | undefined;
 try {
   const fleet = makeFleet({ clusters, podsPerCluster });
-  for (const objects of fleet.values()) for (const object of objects) create(server, object);
+  for (const objects of fleet.values())
+    for (const object of objects) await server.state.put(object);
   const total = [...fleet.values()].reduce((sum, objects) => sum + objects.length, 0);
   const [cpu] = cpus();
   print(
@@ -93,7 +93,7 @@ async function sendEvents(): Promise<void> {
       const name = `db-${Math.floor(pod / podsPerCluster)}-${pod % podsPerCluster}`;
       const stamp = String(Number(process.hrtime.bigint()) / 1e6);
       const metadata = { namespace: 'fleet', name, annotations: { 'bench/sent': stamp } };
-      put(server, { apiVersion: 'v1', kind: 'Pod', metadata });
+      await server.state.put({ apiVersion: 'v1', kind: 'Pod', metadata });
     }
     await sleep(2);
   }

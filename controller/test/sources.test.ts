@@ -3,7 +3,6 @@ import { describe, it } from 'node:test';
 import type { ObjectToWrite } from '@radondb/kube';
 import { MYSQL_CLUSTERS, PODS, SECRETS } from '@radondb/kube/resources';
 import { aFakeApi, silent, type TestApi } from '../../lib/kube/test/support/builders.ts';
-import { create, put } from '../../lib/kube/test/support/direct.ts';
 import { eventually } from '../../lib/kube/test/support/eventually.ts';
 import { mysqlClusterKind } from '../src/kinds/cluster-kind.ts';
 import { createSources } from '../src/sources.ts';
@@ -48,7 +47,7 @@ async function synced(api: TestApi) {
 describe('the caches', () => {
   it('hold only the fields that reconcilers read', async () => {
     await using api = await aFakeApi();
-    create(api.server, aPod('demo-0'));
+    await api.server.state.put(aPod('demo-0'));
     await hasAddress(api, 'demo-0', '10.0.0.7');
     const { read } = await synced(api);
     const pod = read(PODS, { namespace: 'shop', name: 'demo-0' });
@@ -56,13 +55,14 @@ describe('the caches', () => {
     assert.deepEqual(pod?.['spec'], {
       initContainers: [{ name: 'install-agent' }],
       containers: [{ name: 'mysql' }],
+      terminationGracePeriodSeconds: 30,
     });
   });
 
   it('hold our own Secrets, and only the metadata of others', async () => {
     await using api = await aFakeApi();
-    create(api.server, aSecret('demo-internal', 'ours', OURS));
-    create(api.server, aSecret('orders', 'a word of somebody'));
+    await api.server.state.put(aSecret('demo-internal', 'ours', OURS));
+    await api.server.state.put(aSecret('orders', 'a word of somebody'));
     const { read, secrets } = await synced(api);
     const named = (name: string) => read(SECRETS, { namespace: 'shop', name });
     assert.deepEqual(named('demo-internal')?.['data'], { password: 'b3Vycw==' });
@@ -77,22 +77,22 @@ describe('the caches', () => {
 
   it('report changes of both our own and foreign Secrets', async () => {
     await using api = await aFakeApi();
-    create(api.server, aSecret('demo-credentials', 'ours', OURS));
-    create(api.server, aSecret('orders', 'first'));
+    await api.server.state.put(aSecret('demo-credentials', 'ours', OURS));
+    await api.server.state.put(aSecret('orders', 'first'));
     const { secrets } = await synced(api);
     const told: string[] = [];
     for (const source of secrets)
       source.onEvent(({ type, key }) => void told.push(`${type} ${key}`));
-    put(api.server, aSecret('orders', 'second'));
-    put(api.server, aSecret('demo-credentials', 'second', OURS));
+    await api.server.state.put(aSecret('orders', 'second'));
+    await api.server.state.put(aSecret('demo-credentials', 'second', OURS));
     await eventually('both were told', () => told.length === 2);
     assert.deepEqual(told.toSorted(), ['updated shop/demo-credentials', 'updated shop/orders']);
   });
 
   it('queue a cluster once in a resync, and whenever one of its children changes', async () => {
     await using api = await aFakeApi();
-    create(api.server, cluster);
-    for (const name of ['demo-0', 'demo-1', 'demo-2']) create(api.server, aPod(name));
+    await api.server.state.put(cluster);
+    for (const name of ['demo-0', 'demo-1', 'demo-2']) await api.server.state.put(aPod(name));
     const sources = await synced(api);
     const { read } = sources;
     const keys = mysqlClusterKind.triggers(sources);

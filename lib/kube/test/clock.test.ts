@@ -3,7 +3,6 @@ import { describe, it, mock } from 'node:test';
 import { backoffDelayMs } from '@radondb/runtime';
 import { leaseClock, sleep, systemClock } from '../src/clock.ts';
 import { aConfigMap, aFakeApi } from './support/builders.ts';
-import { create } from './support/direct.ts';
 import { eventually } from './support/eventually.ts';
 import { startMirror } from './support/mirror.ts';
 
@@ -33,7 +32,7 @@ describe('the clocks', () => {
       for (const [n, date] of ['1999-01-01', '2049-01-01'].entries()) {
         mock.timers.enable({ apis: ['Date'], now: new Date(date) });
         api.server.cutWatches();
-        create(api.server, aConfigMap(`c${n}`));
+        await api.server.state.put(aConfigMap(`c${n}`));
         await mirror.agrees();
         assert.ok(mirror.reflector.staleMs < 600_000);
         mock.timers.reset();

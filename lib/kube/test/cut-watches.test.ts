@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { aConfigMap, aFakeApi } from './support/builders.ts';
-import { put, remove } from './support/direct.ts';
 import { eventually } from './support/eventually.ts';
 import type { ApiRequest, Fault } from './support/fake-api-server.ts';
 import { type Mirror, QUICK, startMirror } from './support/mirror.ts';
@@ -42,8 +41,8 @@ it(`no update is lost over ${CUTS} cut watches`, { timeout: 300_000 }, async () 
     for (let n = 0; n < 50; n += 1) {
       const name = `c${Math.floor(random() * NAMES)}`;
       const dice = random();
-      if (dice < 0.8) put(server, aConfigMap(name, { value: String(writes) }));
-      else removeIfThere(server, name);
+      if (dice < 0.8) await server.state.put(aConfigMap(name, { value: String(writes) }));
+      else await server.state.remove(aConfigMap(name));
       if (random() < 0.002) server.compact();
       writes += 1;
       await turn();
@@ -60,17 +59,6 @@ it(`no update is lost over ${CUTS} cut watches`, { timeout: 300_000 }, async () 
   const lists = mirrors.reduce((sum, mirror) => sum + count(mirror.rounds, 'list complete'), 0);
   process.stdout.write(`# ${cuts()} cut watches, ${writes} writes, ${lists} lists\n`);
 });
-
-function removeIfThere(server: Parameters<typeof remove>[0], name: string): void {
-  const query = new URLSearchParams({ fieldSelector: `metadata.name=${name}` });
-  const found = server.state.list({
-    apiVersion: 'v1',
-    plural: 'configmaps',
-    namespace: 'default',
-    query,
-  });
-  if (found.length > 0) remove(server, aConfigMap(name));
-}
 
 function count(rounds: readonly string[], wanted: string): number {
   return rounds.reduce((sum, round) => sum + (round === wanted ? 1 : 0), 0);

@@ -10,7 +10,7 @@ import {
 } from '../src/client/api-error.ts';
 import { createKubeClient } from '../src/client/kube-client.ts';
 import { createTransport, type Transport } from '../src/client/transport.ts';
-import { CONFIG_MAPS, PODS } from '../src/resources.ts';
+import { BACKUPS, CONFIG_MAPS, PODS } from '../src/resources.ts';
 import { aConfigMap, aFakeApi, aPod } from './support/builders.ts';
 import { eventually } from './support/eventually.ts';
 
@@ -21,22 +21,18 @@ describe('the Kubernetes client', () => {
     await using api = await aFakeApi();
     const { client, signal } = api;
     const created = await client.create(
-      CONFIG_MAPS,
-      { ...aConfigMap('a'), newField: { x: [1] } },
+      BACKUPS,
+      { apiVersion: 'radondb.com/v1', kind: 'Backup', metadata: NAME, newField: { x: [1] } },
       { signal },
     );
     assert.deepEqual(created['newField'], { x: [1] });
-    const replaced = await client.replace(
-      CONFIG_MAPS,
-      { ...created, data: { k: 'v' } },
-      { signal },
-    );
+    const replaced = await client.replace(BACKUPS, { ...created, data: { k: 'v' } }, { signal });
     assert.deepEqual(replaced['newField'], { x: [1] });
     const value = { data: { k: null, other: '1' } };
-    const patched = await client.patch(CONFIG_MAPS, NAME, { type: 'merge', value }, { signal });
+    const patched = await client.patch(BACKUPS, NAME, { type: 'merge', value }, { signal });
     assert.deepEqual(patched['data'], { other: '1' });
-    await client.delete(CONFIG_MAPS, NAME, { signal });
-    await assert.rejects(client.get(CONFIG_MAPS, NAME, { signal }), isNotFound);
+    await client.delete(BACKUPS, NAME, { signal });
+    await assert.rejects(client.get(BACKUPS, NAME, { signal }), isNotFound);
   });
 
   it("knows the server's time, also after its own clock has jumped", async (t) => {
@@ -163,7 +159,7 @@ describe('the Kubernetes client', () => {
       force: false,
     });
     await assert.rejects(taken, isConflict);
-    const status = { ...aPod('a'), spec: { broken: true }, status: { phase: 'Running' } };
+    const status = { ...aPod('a'), spec: { hostname: 'other' }, status: { phase: 'Running' } };
     const written = await client.apply(PODS, status, { ...ours, subresource: 'status' });
     assert.deepEqual(written['status'], { phase: 'Running' });
     assert.deepEqual(written['spec'], second['spec']);
@@ -191,6 +187,7 @@ describe('the Kubernetes client', () => {
       ['c'],
     );
     assert.equal(second.continueToken, undefined);
+    await api.server.state.put(aConfigMap('later'));
     api.server.compact();
     await assert.rejects(client.list(CONFIG_MAPS, { limit: 2, continueToken }, { signal }), isGone);
   });

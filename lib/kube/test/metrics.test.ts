@@ -6,7 +6,6 @@ import { createRuntimeMetrics } from '../src/metrics.ts';
 import { Reflector } from '../src/reflector/reflector.ts';
 import { CONFIG_MAPS } from '../src/resources.ts';
 import { aConfigMap, aFakeApi, silent } from './support/builders.ts';
-import { create } from './support/direct.ts';
 import { eventually } from './support/eventually.ts';
 import { QUICK } from './support/mirror.ts';
 
@@ -16,7 +15,7 @@ describe('the metrics of the runtime', () => {
     const registry = new Registry();
     const metrics = createRuntimeMetrics(registry);
     const client = createKubeClient({ transport: api.transport, observer: metrics.calls });
-    create(api.server, aConfigMap('a'));
+    await api.server.state.put(aConfigMap('a'));
     const reflector = new Reflector<string>({
       client,
       resource: CONFIG_MAPS,

@@ -5,14 +5,13 @@ import { NamespaceGroup } from '../src/reflector/namespace-group.ts';
 import { REFLECTOR_TIMES } from '../src/reflector/reflector.ts';
 import { CONFIG_MAPS, PODS } from '../src/resources.ts';
 import { aConfigMap, aFakeApi, aPod, silent } from './support/builders.ts';
-import { create } from './support/direct.ts';
 import { eventually } from './support/eventually.ts';
 
 /** `refusals` maps a namespace to the HTTP status of its lists of pods. */
-function follow({ server, client: real, signal }, refusals) {
+async function follow({ server, client: real, signal }, refusals) {
   for (const namespace of ['a', 'b', 'c']) {
-    create(server, aConfigMap('map', {}, { namespace }));
-    create(server, { ...aPod('pod'), metadata: { namespace, name: 'pod' } });
+    await server.state.put(aConfigMap('map', {}, { namespace }));
+    await server.state.put({ ...aPod('pod'), metadata: { namespace, name: 'pod' } });
   }
   const refused = [];
   const client = {
@@ -44,7 +43,7 @@ function follow({ server, client: real, signal }, refusals) {
 it('a forbidden namespace holds up no other, and later appears in all caches at once', async () => {
   await using api = await aFakeApi();
   const refusals = { b: 403 };
-  const { group, maps, events } = follow(api, refusals);
+  const { group, maps, events } = await follow(api, refusals);
   await maps.whenSynced(api.signal);
   assert.deepEqual([group.isOpen('b'), group.isForbidden('b')], [false, true]);
   assert.deepEqual([...maps.store.keys()], ['a/map']);
@@ -52,7 +51,7 @@ it('a forbidden namespace holds up no other, and later appears in all caches at 
   delete refusals.b;
   await eventually('b is open', () => group.isOpen('b'));
   assert.equal(group.isForbidden('b'), false);
-  create(api.server, aConfigMap('new', {}, { namespace: 'b' }));
+  await api.server.state.put(aConfigMap('new', {}, { namespace: 'b' }));
   await eventually('the watch of b delivers', () => maps.store.get('b/new') !== undefined);
   assert.deepEqual(events, ['added a/map, 1 pods', 'added b/map, 2 pods', 'added b/new, 2 pods']);
   assert.equal(maps.store.byIndex('name', 'map').length, 2);
@@ -63,7 +62,7 @@ it('a forbidden namespace holds up no other, and later appears in all caches at 
 for (const code of [403, 500])
   it(`only a missing permission counts as revoked in an open namespace (${code})`, async () => {
     await using api = await aFakeApi();
-    const { group, refused } = follow(api, { 'watch b': code });
+    const { group, refused } = await follow(api, { 'watch b': code });
     await eventually('b is open', () => group.isOpen('b'));
     const before = refused.length;
     await eventually('the watches have been repeated', () => refused.length > before + 4);
@@ -77,7 +76,7 @@ for (const [why, refusals] of [
 ])
   it(`the caches are not in sync after ${why}`, async () => {
     await using api = await aFakeApi();
-    const { maps, refused } = follow(api, refusals);
+    const { maps, refused } = await follow(api, refusals);
     await eventually('the lists have been repeated', () => refused.length > 10);
     assert.equal(maps.hasSynced, false);
     await assert.rejects(maps.whenSynced(AbortSignal.timeout(1)), { name: 'TimeoutError' });

@@ -3,7 +3,6 @@ import { describe, it } from 'node:test';
 import { pino } from 'pino';
 import { PODS } from '../src/resources.ts';
 import { aConfigMap, aFakeApi, aPod } from './support/builders.ts';
-import { create, put, remove } from './support/direct.ts';
 import { eventually } from './support/eventually.ts';
 import type { ApiRequest } from './support/fake-api-server.ts';
 import { QUICK, startMirror } from './support/mirror.ts';
@@ -15,14 +14,14 @@ describe('the reflector', () => {
   it('follows what is created, changed, deleted and created again', async () => {
     await using api = await aFakeApi();
     const { server, signal } = api;
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     const mirror = startMirror(api);
     await mirror.reflector.whenSynced(signal);
     await eventually('it watches', () => server.watchCount === 1);
-    put(server, aConfigMap('a', { k: '1' }));
-    create(server, aConfigMap('b'));
-    remove(server, aConfigMap('a'));
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a', { k: '1' }));
+    await server.state.put(aConfigMap('b'));
+    await server.state.remove(aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     await mirror.agrees();
     assert.deepEqual(
       mirror.events.map((event) => `${event.type} ${event.key}`),
@@ -39,12 +38,12 @@ describe('the reflector', () => {
   it('emits a deletion and an addition for a re-creation that it missed', async () => {
     await using api = await aFakeApi();
     const { server } = api;
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     const mirror = startMirror(api);
     await mirror.agrees();
     await server.down();
-    remove(server, aConfigMap('a'));
-    create(server, aConfigMap('a'));
+    await server.state.remove(aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     server.compact();
     await server.up();
     await mirror.agrees();
@@ -60,7 +59,7 @@ describe('the reflector', () => {
     const mirror = startMirror(api);
     await mirror.agrees();
     await server.down();
-    for (let n = 0; n < 10; n += 1) create(server, aConfigMap(`c${n}`));
+    for (let n = 0; n < 10; n += 1) await server.state.put(aConfigMap(`c${n}`));
     await server.up();
     await mirror.agrees();
     assert.equal(mirror.rounds.filter((round) => round.startsWith('list')).length, 1);
@@ -69,13 +68,13 @@ describe('the reflector', () => {
   it('lists again after 410, and finds what was deleted meanwhile', async () => {
     await using api = await aFakeApi();
     const { server } = api;
-    for (const name of ['a', 'b']) create(server, aConfigMap(name));
+    for (const name of ['a', 'b']) await server.state.put(aConfigMap(name));
     const mirror = startMirror(api);
     await mirror.agrees();
     server.faults.add(isWatch, { kind: 'reset', when: 'before' }, 3);
     server.cutWatches();
-    remove(server, aConfigMap('a'));
-    create(server, aConfigMap('c'));
+    await server.state.remove(aConfigMap('a'));
+    await server.state.put(aConfigMap('c'));
     server.compact();
     await mirror.agrees();
     assert.ok(mirror.rounds.includes('watch gone'));
@@ -87,10 +86,10 @@ describe('the reflector', () => {
     const mirror = startMirror(api);
     await mirror.agrees();
     await eventually('it watches', () => server.watchCount === 1);
-    for (let n = 0; n < 5; n += 1) put(server, { ...aPod('p'), data: n });
+    for (let n = 0; n < 5; n += 1) await server.state.put({ ...aPod('p'), data: n });
     const versionBefore = server.state.resourceVersion;
     server.bookmark();
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     await mirror.agrees();
     server.state.compact();
     server.cutWatches();
@@ -103,7 +102,7 @@ describe('the reflector', () => {
   it('never exposes a partial list', async () => {
     await using api = await aFakeApi();
     const { server } = api;
-    for (let n = 0; n < 10; n += 1) create(server, aConfigMap(`c${n}`));
+    for (let n = 0; n < 10; n += 1) await server.state.put(aConfigMap(`c${n}`));
     const isSecondPage = (request: ApiRequest): boolean =>
       isList(request) && request.query.has('continue');
     server.faults.add(isList, { kind: 'status', code: 503, reason: 'ServiceUnavailable' }, 2);
@@ -125,7 +124,7 @@ describe('the reflector', () => {
   it('keeps its cache while lists fail or are slow', async () => {
     await using api = await aFakeApi();
     const { server } = api;
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     const mirror = startMirror(api);
     await mirror.agrees();
     let release = (): void => {};
@@ -134,14 +133,14 @@ describe('the reflector', () => {
     });
     server.faults.add(isList, { kind: 'status', code: 500, reason: 'InternalError' }, 3);
     server.faults.add(isList, { kind: 'delay', until }, 1);
-    create(server, aPod('p'));
+    await server.state.put(aPod('p'));
     server.compact();
     server.cutWatches();
     await eventually('lists were tried', () => server.requests.filter(isList).length === 5);
     assert.equal(mirror.reflector.store.size, 1);
     assert.ok(mirror.reflector.hasSynced);
     release();
-    create(server, aConfigMap('b'));
+    await server.state.put(aConfigMap('b'));
     await mirror.agrees();
   });
 
@@ -152,7 +151,7 @@ describe('the reflector', () => {
     await mirror.agrees();
     await eventually('it watches', () => server.watchCount === 1);
     server.muteWatches();
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     await mirror.agrees();
     assert.ok(mirror.rounds.includes('watch silent'));
   });
@@ -173,7 +172,7 @@ describe('the reflector', () => {
     server.faults.add(isWatch, { kind: 'mute-watch' });
     const mirror = startMirror(api, { times: { ...QUICK, silenceMs: 20 } });
     await mirror.agrees();
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     await mirror.agrees();
     assert.ok(server.requests.filter(isList).length >= 2);
   });
@@ -181,12 +180,12 @@ describe('the reflector', () => {
   it('relists when the resourceVersion goes backward', async () => {
     await using api = await aFakeApi();
     const { server } = api;
-    for (let n = 0; n < 10; n += 1) create(server, aConfigMap(`old${n}`));
+    for (let n = 0; n < 10; n += 1) await server.state.put(aConfigMap(`old${n}`));
     const mirror = startMirror(api);
     await mirror.agrees();
     await eventually('it watches', () => server.watchCount === 1);
     server.state.wipe();
-    create(server, aConfigMap('new'));
+    await server.state.put(aConfigMap('new'));
     await mirror.agrees();
     assert.ok(mirror.rounds.includes('watch went-back'));
   });
@@ -204,7 +203,7 @@ describe('the reflector', () => {
       throw new Error('a bug');
     });
     await mirror.reflector.whenSynced(signal);
-    for (const name of ['a', 'bad', 'b']) create(server, aConfigMap(name));
+    for (const name of ['a', 'bad', 'b']) await server.state.put(aConfigMap(name));
     await eventually('both are known', () => mirror.reflector.store.size === 2);
     assert.equal(mirror.rounds.filter((round) => round === 'handler error').length, 3);
   });
@@ -214,11 +213,11 @@ describe('the reflector', () => {
     const { server } = api;
     const selection = { labelSelector: 'app=mysql' };
     const mirror = startMirror(api, { resource: PODS, selection });
-    create(server, aPod('a', { app: 'mysql' }));
-    create(server, aPod('b', { app: 'other' }));
+    await server.state.put(aPod('a', { app: 'mysql' }));
+    await server.state.put(aPod('b', { app: 'other' }));
     await mirror.agrees();
-    put(server, aPod('a', { app: 'other' }));
-    put(server, aPod('b', { app: 'mysql' }));
+    await server.state.put(aPod('a', { app: 'other' }));
+    await server.state.put(aPod('b', { app: 'mysql' }));
     await mirror.agrees();
     assert.deepEqual([...mirror.reflector.store.keys()], ['default/b']);
   });
@@ -231,7 +230,7 @@ describe('the reflector', () => {
     await server.down();
     await eventually('it ages', () => mirror.reflector.staleMs > 20);
     await server.up();
-    create(server, aConfigMap('a'));
+    await server.state.put(aConfigMap('a'));
     await mirror.agrees();
     assert.ok(mirror.reflector.staleMs < 20_000);
   });

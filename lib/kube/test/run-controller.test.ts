@@ -16,7 +16,6 @@ import {
 } from '../src/run-controller.ts';
 import { aConfigMap, aFakeApi, aPod, aStored, silent, type TestApi } from './support/builders.ts';
 import { forEachCrashPoint } from './support/crashing-client.ts';
-import { create, put, remove } from './support/direct.ts';
 import { eventually } from './support/eventually.ts';
 import { ManualClock } from './support/manual-clock.ts';
 import { QUICK } from './support/mirror.ts';
@@ -70,8 +69,8 @@ describe('the controller harness', () => {
   it('reconciles every key once all sources have synced, and then the changed ones', async () => {
     await using api = await aFakeApi();
     const { server } = api;
-    create(server, aConfigMap('a'));
-    create(server, aConfigMap('b'));
+    await server.state.put(aConfigMap('a'));
+    await server.state.put(aConfigMap('b'));
     let release = (): void => {};
     const until = new Promise<void>((resolve) => {
       release = resolve;
@@ -97,10 +96,10 @@ describe('the controller harness', () => {
     release();
     await eventually('both were looked at', () => keys.length === 2);
     assert.deepEqual(keys.splice(0), ['default/a', 'default/b']);
-    create(server, aPod('p', { of: 'a' }));
+    await server.state.put(aPod('p', { of: 'a' }));
     await eventually('the owner was looked at', () => keys.length === 1);
     assert.deepEqual(keys.splice(0), ['default/a']);
-    put(server, aPod('p', { of: 'b' }));
+    await server.state.put(aPod('p', { of: 'b' }));
     await eventually('both owners were looked at', () => keys.length === 2);
     assert.deepEqual(keys.toSorted(), ['default/a', 'default/b']);
   });
@@ -108,7 +107,7 @@ describe('the controller harness', () => {
   it('never works on a key twice at once, and works on others meanwhile', async () => {
     await using api = await aFakeApi();
     const { server } = api;
-    for (const name of ['a', 'b', 'c']) create(server, aConfigMap(name));
+    for (const name of ['a', 'b', 'c']) await server.state.put(aConfigMap(name));
     const running = new Set<string>();
     let together = 0;
     let runs = 0;
@@ -123,14 +122,14 @@ describe('the controller harness', () => {
       return DONE;
     });
     await eventually('all three run', () => together === 3);
-    for (let n = 0; n < 50; n += 1) put(server, aConfigMap('a', { n: String(n) }));
+    for (let n = 0; n < 50; n += 1) await server.state.put(aConfigMap('a', { n: String(n) }));
     isReleased = true;
     await eventually('all were looked at', () => runs >= 4 && running.size === 0);
   });
 
   it('retries with the failure count, and requeues on request', async () => {
     await using api = await aFakeApi();
-    create(api.server, aConfigMap('a'));
+    await api.server.state.put(aConfigMap('a'));
     const registry = new Registry();
     const metrics = createRuntimeMetrics(registry);
     const seen: number[] = [];
@@ -166,7 +165,7 @@ describe('the controller harness', () => {
 
   it('ends a reconcile that takes too long, and still never runs its key twice at once', async () => {
     await using api = await aFakeApi();
-    create(api.server, aConfigMap('a'));
+    await api.server.state.put(aConfigMap('a'));
     let runs = 0;
     let running = 0;
     start(
@@ -187,7 +186,7 @@ describe('the controller harness', () => {
 
   it('reconciles objects that were cached before it started, as after a leader change', async () => {
     await using api = await aFakeApi();
-    create(api.server, aConfigMap('a'));
+    await api.server.state.put(aConfigMap('a'));
     const source = reflect(api, CONFIG_MAPS);
     await source.whenSynced(api.signal);
     const keys: string[] = [];
@@ -203,7 +202,7 @@ describe('the controller harness', () => {
   it('lets running work finish when stopped, and aborts it when fenced', async () => {
     for (const how of ['stop', 'fence'] as const) {
       await using api = await aFakeApi();
-      create(api.server, aConfigMap('a'));
+      await api.server.state.put(aConfigMap('a'));
       let isReleased = false;
       let wasAborted: boolean | null = null;
       const reconcile: Reconcile = async (_, { signal }) => {
@@ -220,7 +219,7 @@ describe('the controller harness', () => {
         isDone = true;
       });
       if (how === 'stop') {
-        put(api.server, aConfigMap('a', { k: 'v' }));
+        await api.server.state.put(aConfigMap('a', { k: 'v' }));
         await Promise.resolve();
         assert.equal(isDone, false);
         isReleased = true;
@@ -232,7 +231,7 @@ describe('the controller harness', () => {
 
   it('aborts work that exceeds the shutdown grace period', async () => {
     await using api = await aFakeApi();
-    create(api.server, aConfigMap('a'));
+    await api.server.state.put(aConfigMap('a'));
     const { controller, stop } = start(
       api,
       async (_, { signal }) => {
@@ -248,7 +247,7 @@ describe('the controller harness', () => {
 
   it('resyncs all keys periodically', async () => {
     await using api = await aFakeApi();
-    create(api.server, aConfigMap('a'));
+    await api.server.state.put(aConfigMap('a'));
     let runs = 0;
     const reconcile: Reconcile = () => {
       runs += 1;
@@ -260,7 +259,8 @@ describe('the controller harness', () => {
 
   it('lets the event loop run between reconciles that only read the caches', async () => {
     await using api = await aFakeApi();
-    for (let index = 0; index < 50; index += 1) create(api.server, aConfigMap(`map-${index}`));
+    for (let index = 0; index < 50; index += 1)
+      await api.server.state.put(aConfigMap(`map-${index}`));
     let runs = 0;
     const firstTurn = Promise.withResolvers<number>();
     const reconcile: Reconcile = () => {
@@ -275,7 +275,8 @@ describe('the controller harness', () => {
 
   it('does not make a change wait for the resync of all other objects', async () => {
     await using api = await aFakeApi();
-    for (let index = 0; index < 50; index += 1) create(api.server, aConfigMap(`map-${index}`));
+    for (let index = 0; index < 50; index += 1)
+      await api.server.state.put(aConfigMap(`map-${index}`));
     const keys: string[] = [];
     const reconcile: Reconcile = async (key) => {
       await Promise.resolve();
@@ -336,8 +337,8 @@ describe('a controller that is killed between any two calls', () => {
     const writes = await forEachCrashPoint(async (wrap) => {
       await using api = await aFakeApi();
       const { server } = api;
-      create(server, aConfigMap('a'));
-      create(server, aPod('a-old'));
+      await server.state.put(aConfigMap('a'));
+      await server.state.put(aPod('a-old'));
       const first = wrap(api.client);
       const context = { signal: api.signal, logger: silent, failures: 0 };
       await reconcileWith(first)('default/a', context).catch((error: unknown) => {
@@ -364,7 +365,7 @@ describe('a storm of conflicts', () => {
   it('loses no update', async () => {
     await using api = await aFakeApi();
     const { server, client } = api;
-    create(server, aConfigMap('a', { count: '0' }));
+    await server.state.put(aConfigMap('a', { count: '0' }));
     let isWrittenByUs = false;
     const reconcile: Reconcile = async (_, { signal }) => {
       const name = { namespace: 'default', name: 'a' };
@@ -375,7 +376,7 @@ describe('a storm of conflicts', () => {
       }
       // Somebody writes between our read and our write, twenty times.
       const count = Number((map['data'] as { count: string }).count);
-      if (count < 20) put(server, aConfigMap('a', { count: String(count + 1) }));
+      if (count < 20) await server.state.put(aConfigMap('a', { count: String(count + 1) }));
       const data = { ...(map['data'] as object), ours: 'yes' };
       await client.replace(CONFIG_MAPS, { ...map, data }, { signal });
       return DONE;
@@ -389,6 +390,6 @@ describe('a storm of conflicts', () => {
       query: new URLSearchParams(),
     });
     assert.deepEqual(map?.['data'], { count: '20', ours: 'yes' });
-    remove(server, aConfigMap('a'));
+    await server.state.remove(aConfigMap('a'));
   });
 });

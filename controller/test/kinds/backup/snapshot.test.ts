@@ -46,7 +46,7 @@ const readyOf = (world, backup) =>
   world.backup(backup).status.conditions.find(({ type }) => type === 'Ready');
 
 async function report(world, backup, status = { readyToUse: true }) {
-  await world.patch(SNAPSHOTS, named(nameOf(world, backup)), { status });
+  await world.setStatus(SNAPSHOTS, named(nameOf(world, backup)), status);
   await world.settle();
 }
 

@@ -32,6 +32,10 @@ export function withOrigin({ metadata, ...rest }, changes) {
   return { ...rest, metadata: { ...metadata, annotations: { [ORIGIN]: JSON.stringify(origin) } } };
 }
 
+export function aContainerStatus(state: object) {
+  return { name: 'backup', state, ready: false, restartCount: 0, image: 'agent', imageID: '' };
+}
+
 export class BackupWorld extends World {
   progress = undefined;
   #ids = 0;
@@ -145,7 +149,7 @@ export class BackupWorld extends World {
       ownerReferences: [{ apiVersion: 'batch/v1', kind: 'Job', name: job, uid: owner.uid }],
     };
     await this.put(PODS, metadata, { metadata });
-    const status = { podIP: '10.0.0.9', containerStatuses: [{ name: 'backup', state }] };
+    const status = { podIP: '10.0.0.9', containerStatuses: [aContainerStatus(state)] };
     await this.setStatus(PODS, metadata, status);
   }
 

@@ -15,7 +15,7 @@ import { desiredObjects } from '../../../src/kinds/cluster/resources/objects.ts'
 import { whyNotEmpty } from '../../../src/kinds/cluster/restore/second-store.ts';
 import { registerCopyMetrics } from '../../../src/kinds/second-store/metrics.ts';
 import { prepareSecondStore } from '../../../src/kinds/second-store/reconcile.ts';
-import { BackupWorld, named, STORE } from '../backup/world.ts';
+import { aContainerStatus, BackupWorld, named, STORE } from '../backup/world.ts';
 import { aModel } from '../cluster/resources/a-model.ts';
 
 const COPY = { store: { s3: { bucket: 'second', credentialsSecret: 'second-keys' } } };
@@ -66,7 +66,7 @@ async function aCluster(t, backup = {}) {
       ownerReferences: [{ apiVersion: 'batch/v1', kind: 'Job', name: JOB.name, uid }],
     };
     await world.put(PODS, metadata, { metadata });
-    const containerStatuses = [{ name: 'backup', state }];
+    const containerStatuses = [aContainerStatus(state)];
     await world.setStatus(PODS, metadata, { podIP: '10.0.0.9', containerStatuses });
     world.nowMs += 1_000;
     return await settle();

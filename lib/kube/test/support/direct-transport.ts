@@ -10,7 +10,6 @@ import {
   type TransportRequest,
 } from '../../src/client/transport.ts';
 import { type ApiRequest, readRequest, WRITES } from './fake-api/request.ts';
-import { Refusal } from './fake-api/state.ts';
 import type { FakeApiServer } from './fake-api-server.ts';
 
 /** With `lost-answer`, the request is applied but its response is dropped. */
@@ -37,7 +36,8 @@ export function directTransport(server: FakeApiServer, options: DirectOptions = 
       if (fate === 'lost') throw new ApiUnreachableError(nameOf(request), 'ECONNREFUSED');
       request.beforeSend?.();
       if (WRITES.has(wanted.verb)) options.onWrite?.(wanted);
-      const answer = carryOut(server, wanted, request.body ?? '');
+      const { method, path: url, contentType = '', body = '' } = request;
+      const answer = await server.carryOut({ method, url, contentType, body });
       await options.answersAfter?.(wanted);
       if (fate === 'lost-answer') throw new ApiUnreachableError(nameOf(request), 'ECONNRESET');
       return answer;
@@ -45,14 +45,4 @@ export function directTransport(server: FakeApiServer, options: DirectOptions = 
     open: () => Promise.reject(new Error('no watches without a network')),
     close() {},
   };
-}
-
-function carryOut(server: FakeApiServer, request: ApiRequest, body: string): TransportAnswer {
-  try {
-    return { status: 200, text: JSON.stringify(server.carryOut(request, body)) };
-  } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
-    const { code, reason, message } = error;
-    return { status: code, text: JSON.stringify({ kind: 'Status', code, reason, message }) };
-  }
 }

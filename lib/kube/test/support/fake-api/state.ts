@@ -1,330 +1,137 @@
 /**
- * The objects of a fake API server, their history, and who may write what. Synchronous: a request
- * is one transaction.
+ * The built-in API server of the local runtime, in memory and without its controllers. A namespace
+ * is created when it is first written to, and a custom resource may have any fields.
  */
 import { randomUUID } from 'node:crypto';
-import type { KubeObject } from '../../../src/kube-object.ts';
-import { applyMerge, isMap, type Json, jsonPatch, leaves, mergePatch } from './json-merge.ts';
+import { list } from '../../../../../local-runtime/src/api-server/http/list.ts';
+import { parsePath } from '../../../../../local-runtime/src/api-server/http/parse-path.ts';
+import { handleResource } from '../../../../../local-runtime/src/api-server/http/resource-handler.ts';
+import { notServed, Registry } from '../../../../../local-runtime/src/api-server/kinds/registry.ts';
+import { storageKey } from '../../../../../local-runtime/src/api-server/kinds/resource.ts';
+import { applyMergePatch } from '../../../../../local-runtime/src/api-server/patch/merge-patch.ts';
+import { Store } from '../../../../../local-runtime/src/api-server/store/store.ts';
+import type { KubeObject, ObjectToWrite } from '../../../src/kube-object.ts';
+import * as resources from '../../../src/resources.ts';
 import type { ApiRequest } from './request.ts';
-import { matches } from './selector.ts';
 
-export interface Change {
-  readonly resourceVersion: number;
-  readonly collection: string;
-  /** Null: it was created. */
-  readonly before: KubeObject | null;
-  /** With deletion's own resourceVersion when `isDeleted`. */
-  readonly after: KubeObject;
-  readonly isDeleted: boolean;
+export { statusOf } from '../../../../../local-runtime/src/api-server/http/respond.ts';
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly url: string;
+  readonly contentType: string;
+  readonly body: string;
 }
 
-/** What the server answers as a metav1.Status. */
-export class Refusal extends Error {
-  readonly code: number;
-  readonly reason: string;
+type Listener = Parameters<Store['subscribe']>[0];
 
-  constructor(code: number, reason: string, message: string) {
-    super(message);
-    this.code = code;
-    this.reason = reason;
+const USER = { username: 'test', groups: ['system:masters'] };
+const NO_JOURNAL = { size: 0, append: async () => {} };
+const ANY_FIELDS = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+
+class CompactableStore extends Store {
+  compactedBelow = 0;
+  readonly watches: Set<Listener>;
+
+  /** @param watches those of an earlier store, which stay open */
+  constructor(watches = new Set<Listener>()) {
+    super(NO_JOURNAL, { revision: 1, records: [] }, { historyLimit: Number.POSITIVE_INFINITY });
+    this.watches = watches;
+    super.subscribe((event) => {
+      for (const listener of watches) listener(event);
+    });
+  }
+
+  override subscribe(listener: Listener) {
+    this.watches.add(listener);
+    return () => this.watches.delete(listener);
+  }
+
+  override eventsSince(revision: number) {
+    return revision < this.compactedBelow ? null : super.eventsSince(revision);
+  }
+
+  override list(prefix: string, revision = this.revision) {
+    return revision < this.compactedBelow ? null : super.list(prefix, revision);
   }
 }
 
-/** Kinds whose status is written through its subresource only. */
-const WITH_STATUS = new Set([
-  'pods',
-  'statefulsets',
-  'services',
-  'persistentvolumeclaims',
-  'poddisruptionbudgets',
-  'mysqlclusters',
-  'mysqlusers',
-  'mysqldatabases',
-]);
-
-type Draft = Record<string, unknown> & { metadata: Record<string, unknown> };
+const registry = new Registry();
+for (const { group, version, plural, kind, namespaced } of Object.values(resources)) {
+  if (plural === undefined || registry.find(group, version, plural) !== undefined) continue;
+  const schema = { openAPIV3Schema: ANY_FIELDS };
+  const versions = [{ name: version, served: true, schema, subresources: { status: {} } }];
+  const spec = {
+    group,
+    scope: namespaced ? 'Namespaced' : 'Cluster',
+    names: { plural, kind },
+    versions,
+  };
+  registry.define({ metadata: { name: `${plural}.${group}` }, spec });
+}
 
 export class FakeApiState {
   /** Dates new objects. */
   now = (): string => '2026-01-01T00:00:00Z';
-  readonly #collections = new Map<string, Map<string, KubeObject>>();
-  /** Uid → manager → what it applied. */
-  readonly #applied = new Map<string, Map<string, unknown>>();
-  readonly #listeners = new Set<(change: Change) => void>();
-  #history: Change[] = [];
-  #version = 1;
-  #compactedBelow = 0;
+  #store = new CompactableStore();
 
   get resourceVersion(): number {
-    return this.#version;
-  }
-
-  /** Watches from before this are told 410. */
-  get compactedBelow(): number {
-    return this.#compactedBelow;
+    return this.#store.revision;
   }
 
   /** Forgets history, as etcd's compaction does. */
   compact(): void {
-    this.#compactedBelow = this.#version;
-    this.#history = [];
+    this.#store.compactedBelow = this.#store.revision;
   }
 
   /** Silently drops all objects and resets the versions, like a restore of etcd. */
   wipe(): void {
-    this.#collections.clear();
-    this.#applied.clear();
-    this.#history = [];
-    this.#version = 1;
-    this.#compactedBelow = 0;
-  }
-
-  onChange(listener: (change: Change) => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
-  }
-
-  historyAfter(version: number): readonly Change[] {
-    let low = 0;
-    let high = this.#history.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#history[middle]?.resourceVersion ?? 0) > version) high = middle;
-      else low = middle + 1;
-    }
-    return this.#history.slice(low);
+    this.#store = new CompactableStore(this.#store.watches);
   }
 
   list(request: Pick<ApiRequest, 'apiVersion' | 'plural' | 'namespace' | 'query'>): KubeObject[] {
-    const all = this.#collections.get(collectionOf(request))?.values() ?? [];
-    return [...all].filter((object) => matches(object, request.namespace, request.query));
+    const [version = '', group = ''] = request.apiVersion.split('/').toReversed();
+    const resource = registry.get(group, version, request.plural);
+    return list(this.#store, resource, request.namespace, Object.fromEntries(request.query)).items;
   }
 
-  get(request: ApiRequest): KubeObject {
-    const found = this.#collections.get(collectionOf(request))?.get(keyOfRequest(request));
-    if (found === undefined)
-      throw new Refusal(404, 'NotFound', `${request.plural} "${request.name}" not found`);
-    return found;
+  /** Merges into the object or creates it, without validation and without a request. */
+  async put(object: ObjectToWrite): Promise<void> {
+    const key = keyOf(object);
+    const before = this.#store.latest(key);
+    const created = { uid: randomUUID(), creationTimestamp: this.now(), generation: 1 };
+    await this.#store.write(key, applyMergePatch(before ?? { metadata: created }, object), before);
   }
 
-  create(request: ApiRequest, body: unknown): KubeObject {
-    const draft = draftOf(body);
-    const name = String(draft.metadata['name'] ?? '');
-    if (name === '') throw new Refusal(422, 'Invalid', 'metadata.name: Required value');
-    const collection = collectionOf(request);
-    const exists = this.#collections.get(collection)?.has(keyOfRequest({ ...request, name }));
-    if (exists === true)
-      throw new Refusal(409, 'AlreadyExists', `${request.plural} "${name}" already exists`);
-    draft.metadata['name'] = name;
-    if (request.namespace !== '') draft.metadata['namespace'] = request.namespace;
-    draft.metadata['uid'] = randomUUID();
-    draft.metadata['creationTimestamp'] = this.now();
-    draft.metadata['generation'] = 1;
-    if (WITH_STATUS.has(request.plural)) delete draft['status'];
-    if (isDryRun(request)) return finish(draft, this.#version);
-    return this.#store(collection, null, draft);
+  /** Does nothing if the object does not exist. */
+  async remove(object: ObjectToWrite): Promise<void> {
+    const before = this.#store.latest(keyOf(object));
+    if (before !== undefined) await this.#store.write(keyOf(object), null, before);
   }
 
-  replace(request: ApiRequest, body: unknown): KubeObject {
-    const before = this.get(request);
-    const draft = draftOf(body);
-    this.#check(request, before, draft.metadata);
-    return this.#update(request, before, draft);
-  }
-
-  patch(request: ApiRequest, body: unknown): KubeObject {
-    const before = this.get(request);
-    let patched: unknown;
-    try {
-      patched =
-        request.verb === 'json-patch'
-          ? jsonPatch(before, body as readonly Json[])
-          : mergePatch(before, body);
-    } catch (error) {
-      throw new Refusal(422, 'Invalid', error instanceof Error ? error.message : String(error));
-    }
-    const draft = draftOf(patched);
-    this.#check(request, before, draft.metadata);
-    return this.#update(request, before, draft);
-  }
-
-  apply(request: ApiRequest, body: unknown): KubeObject {
-    const manager = `${request.query.get('fieldManager') ?? ''}/${request.subresource}`;
-    if (manager === `/${request.subresource}`)
-      throw new Refusal(400, 'BadRequest', 'fieldManager is required for apply patch');
-    const next = draftOf(body);
-    const existing = this.#collections.get(collectionOf(request))?.get(keyOfRequest(request));
-    if (existing === undefined) return this.#applyNew(request, next, manager);
-    this.#check(request, existing, next.metadata);
-    const managers = this.#applied.get(existing.metadata.uid) ?? new Map<string, unknown>();
-    const others = [...managers].filter(([name]) => name !== manager);
-    const owned = others.map(([name, applied]) => ({ name, leaves: leaves(applied) }));
-    if (request.query.get('force') !== 'true') refuseConflicts(next, owned);
-    const merged = applyMerge({
-      live: existing,
-      previous: managers.get(manager),
-      next,
-      isOwnedByOther: (path) =>
-        owned.some((other) =>
-          [...other.leaves.keys()].some((leaf) => leaf === path || leaf.startsWith(`${path}/`)),
-        ),
-    });
-    const stored = this.#update(request, existing, draftOf(merged));
-    if (!isDryRun(request)) this.#remember(stored, manager, next);
-    return stored;
-  }
-
-  #applyNew(request: ApiRequest, next: Draft, manager: string): KubeObject {
-    if (request.subresource !== '')
-      throw new Refusal(404, 'NotFound', `${request.plural} "${request.name}" not found`);
-    if (next.metadata['uid'] !== undefined)
-      throw new Refusal(409, 'Conflict', 'uid mismatch: no existing object was found');
-    const created = this.create(request, next);
-    if (!isDryRun(request)) this.#remember(created, manager, next);
-    return created;
-  }
-
-  delete(request: ApiRequest, body: unknown): KubeObject {
-    const before = this.get(request);
-    const options = isMap(body) ? body : {};
-    const preconditions = isMap(options['preconditions']) ? options['preconditions'] : {};
-    this.#check(request, before, preconditions);
-    if (Array.isArray(options['dryRun'])) return before;
-    const draft = draftOf(before);
-    if ((before.metadata.finalizers ?? []).length === 0) return this.#remove(request, before);
-    if (before.metadata.deletionTimestamp !== undefined) return before;
-    draft.metadata['deletionTimestamp'] = '2026-01-01T00:00:00Z';
-    return this.#store(collectionOf(request), before, draft);
-  }
-
-  #check(request: ApiRequest, before: KubeObject, wanted: Readonly<Record<string, unknown>>): void {
-    for (const field of ['uid', 'resourceVersion'] as const) {
-      const value = wanted[field];
-      if (value === undefined || value === '' || value === before.metadata[field]) continue;
-      throw new Refusal(
-        409,
-        'Conflict',
-        `Operation cannot be fulfilled on ${request.plural} "${request.name}": the object has been modified`,
-      );
-    }
-  }
-
-  #update(request: ApiRequest, before: KubeObject, draft: Draft): KubeObject {
-    const { plural, subresource } = request;
-    const hasStatus = WITH_STATUS.has(plural);
-    const next: Draft = subresource === 'status' ? draftOf(before) : draft;
-    if (subresource === 'status') next['status'] = draft['status'];
-    else if (hasStatus) next['status'] = before['status'];
-    if (next['status'] === undefined) delete next['status'];
-    for (const field of ['uid', 'name', 'namespace', 'creationTimestamp', 'deletionTimestamp'])
-      next.metadata[field] = before.metadata[field as 'uid'];
-    for (const field of Object.keys(next.metadata))
-      if (next.metadata[field] === undefined) delete next.metadata[field];
-    const isSpecChanged = content(next) !== content(before);
-    next.metadata['generation'] = (before.metadata.generation ?? 1) + (isSpecChanged ? 1 : 0);
-    next.metadata['resourceVersion'] = before.metadata.resourceVersion;
-    // Like the real server, a no-op write creates neither a version nor an event.
-    if (sorted(next) === sorted(before)) return before;
-    if (isDryRun(request)) return finish(next, this.#version);
-    const finalizers = next.metadata['finalizers'];
-    const isFree = !Array.isArray(finalizers) || finalizers.length === 0;
-    if (before.metadata.deletionTimestamp !== undefined && isFree)
-      return this.#remove(request, before);
-    return this.#store(collectionOf(request), before, next);
-  }
-
-  #remember(object: KubeObject, manager: string, applied: unknown): void {
-    const managers = this.#applied.get(object.metadata.uid) ?? new Map<string, unknown>();
-    managers.set(manager, applied);
-    this.#applied.set(object.metadata.uid, managers);
-  }
-
-  #store(collection: string, before: KubeObject | null, draft: Draft): KubeObject {
-    this.#version += 1;
-    const after = finish(draft, this.#version);
-    const objects = this.#collections.get(collection) ?? new Map<string, KubeObject>();
-    this.#collections.set(collection, objects);
-    objects.set(keyOfObject(after), after);
-    this.#publish({ resourceVersion: this.#version, collection, before, after, isDeleted: false });
-    return after;
-  }
-
-  #remove(request: ApiRequest, before: KubeObject): KubeObject {
-    this.#version += 1;
-    const collection = collectionOf(request);
-    this.#collections.get(collection)?.delete(keyOfObject(before));
-    this.#applied.delete(before.metadata.uid);
-    const after = finish(draftOf(before), this.#version);
-    this.#publish({ resourceVersion: this.#version, collection, before, after, isDeleted: true });
-    return after;
-  }
-
-  #publish(change: Change): void {
-    this.#history.push(change);
-    for (const listener of this.#listeners) listener(change);
+  /**
+   * @param response has the methods of Express that the request needs
+   * @throws StatusError
+   */
+  async handle({ method, url, contentType, body }: HttpRequest, response: object): Promise<void> {
+    const path = parsePath(new URL(url, 'http://fake').pathname);
+    if (path === null) throw notServed();
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: path.namespace } };
+    const isMissing = path.namespace !== '' && this.#store.latest(keyOf(namespace)) === undefined;
+    if (isMissing && method !== 'GET') await this.put(namespace);
+    const request = {
+      ...{ method, url, headers: { 'content-type': contentType }, on: () => {} },
+      [Symbol.iterator]: () => [Buffer.from(body)].values(),
+    };
+    const now = () => Date.parse(this.now());
+    const api = { store: this.#store, registry, now, serviceNetwork: '127.96.0' };
+    const { signal } = new AbortController();
+    await handleResource(api, path, { request, response, user: USER, signal });
   }
 }
 
-export function collectionOf(request: Pick<ApiRequest, 'apiVersion' | 'plural'>): string {
-  return `${request.apiVersion}/${request.plural}`;
-}
-
-function keyOfRequest(request: Pick<ApiRequest, 'namespace' | 'name'>): string {
-  return `${request.namespace}/${request.name}`;
-}
-
-function keyOfObject(object: KubeObject): string {
-  return `${object.metadata.namespace ?? ''}/${object.metadata.name}`;
-}
-
-function draftOf(value: unknown): Draft {
-  if (!isMap(value)) throw new Refusal(400, 'BadRequest', 'the body is not an object');
-  const copy = structuredClone(value);
-  return { ...copy, metadata: isMap(copy['metadata']) ? { ...copy['metadata'] } : {} };
-}
-
-function finish(draft: Draft, version: number): KubeObject {
-  const object = { ...draft, metadata: { ...draft.metadata, resourceVersion: String(version) } };
-  return object as unknown as KubeObject;
-}
-
-function isDryRun(request: ApiRequest): boolean {
-  return request.query.get('dryRun') === 'All';
-}
-
-/** The fields whose changes increment the generation: all except metadata and status. */
-function content(object: Json): string {
-  const { metadata: _metadata, status: _status, ...rest } = object;
-  return sorted(rest);
-}
-
-function sorted(value: unknown): string {
-  return JSON.stringify(value, (_, inner: unknown) =>
-    isMap(inner)
-      ? Object.fromEntries(Object.entries(inner).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-      : inner,
-  );
-}
-
-function refuseConflicts(
-  next: unknown,
-  owned: readonly { readonly name: string; readonly leaves: ReadonlyMap<string, unknown> }[],
-): void {
-  for (const [path, value] of leaves(next))
-    for (const other of owned)
-      if (
-        other.leaves.has(path) &&
-        sorted(other.leaves.get(path)) !== sorted(value) &&
-        isSpecific(path)
-      )
-        throw new Refusal(
-          409,
-          'Conflict',
-          `Apply failed with 1 conflict: conflict with "${other.name}": ${path}`,
-        );
-}
-
-/** The identifying fields, which every applied object has, belong to no manager. */
-function isSpecific(path: string): boolean {
-  return !['/apiVersion', '/kind', '/metadata/name', '/metadata/namespace'].includes(path);
+function keyOf({ apiVersion, kind, metadata }: ObjectToWrite): string {
+  const [version = '', group = ''] = apiVersion.split('/').toReversed();
+  const isIt = (it) => it.group === group && it.version === version && it.kind === kind;
+  return storageKey(registry.all().find(isIt).storage, metadata.namespace ?? '', metadata.name);
 }
