@@ -10,7 +10,8 @@ import { importPrevious, ok } from '../nodes/operator.ts';
 import { createConnection } from '../support/mysql/mysql2.ts';
 import { Application, startArgoCd } from './gitops/argo-cd.ts';
 import { apply, ROOT, sourceOf } from './gitops/tool.ts';
-import { type ProductionSample, runOnNodes, say, until } from './production-sample.ts';
+import { type ProductionSample, runOnNodes, until } from './production-sample.ts';
+import { say } from './progress.ts';
 
 const PREVIOUS = 'decc9698';
 const NAMESPACE = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };

@@ -15,36 +15,26 @@ import { runCli } from '../../cli/test/run-cli.ts';
 import { startNodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
 import { prepareImages, previousVersion } from '../nodes/images.ts';
-import { installOperator, installPrevious, OPERATOR_NAMESPACE, ok } from '../nodes/operator.ts';
+import { installOperator, installPrevious, ok, OPERATOR_NAMESPACE } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { HOST_ADDRESS } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
 import { saveWitness } from '../nodes/witness.ts';
 import { startMinio } from '../support/backup/minio.ts';
 import { createConnection } from '../support/mysql/mysql2.ts';
-import { eventually } from '../support/wait.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { backUpEverything, backUpWithVelero } from './namespace-copy.ts';
+import { say, waitingAloud } from './progress.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const SAMPLE = 'manifests/samples/production.yaml';
 const [tool, revision] = process.argv.slice(2);
-const say = (text) =>
-  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
 const get = async (mysql, ...args) =>
   JSON.parse(await mysql.kubectl(['get', ...args, '-o', 'json']));
 const statusOf = async (mysql) => (await get(mysql, 'myc', mysql.name)).status ?? {};
 
-async function until(what, look) {
-  const result = await eventually(what, look, {
-    withinMs: 300_000,
-    everyMs: 2_000,
-    retry: () => true,
-  });
-  say(what);
-  return result;
-}
+const until = waitingAloud({ withinMs: 300_000, everyMs: 2_000, retry: true });
 
 /** @param wanted a status or a reason */
 function condition(mysql, type, wanted = 'True', kind = 'myc') {

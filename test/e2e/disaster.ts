@@ -14,9 +14,8 @@ import { surviveDisaster } from '../support/backup/disaster.ts';
 import { startMinio } from '../support/backup/minio.ts';
 import { CLI } from '../support/mysql/single-server.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
+import { say } from './progress.ts';
 
-const say = (text) =>
-  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
 const namespace = 'shop';
 
 /** The plugin finds an UPDATE without WHERE, and restores the table to the moment before it. */

@@ -4,7 +4,8 @@ import { connect, isIPv6 } from 'node:net';
 import { CLUSTER_DOMAIN, IS_IPV6 } from '../nodes/places.ts';
 import { createConnection } from '../support/mysql/mysql2.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
-import { runOnNodes, say, until } from './production-sample.ts';
+import { runOnNodes, until } from './production-sample.ts';
+import { say } from './progress.ts';
 
 assert.ok(IS_IPV6, 'Set RADONDB_NODES_IPV6=1');
 const WAIT = ['--timeout', '600s'];

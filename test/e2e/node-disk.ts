@@ -7,7 +7,8 @@ import { spaceOf } from '@radondb/runtime/files';
 import { scrape } from '../support/monitoring/exposition.ts';
 import { createConnection } from '../support/mysql/mysql2.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
-import { runOnNodes, say, until } from './production-sample.ts';
+import { runOnNodes, until } from './production-sample.ts';
+import { say } from './progress.ts';
 
 /** The kubelet checks its thresholds every 10 s. */
 const KUBELET_MS = 30_000;

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { MYSQL_IMAGE, RELEASED_MYSQL_IMAGES, updatedMysqlImage } from '../nodes/images.ts';
 import { createConnection } from '../support/mysql/mysql2.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
-import { runOnNodes, say, until } from './production-sample.ts';
+import { runOnNodes, until } from './production-sample.ts';
+import { say } from './progress.ts';
 
 const VERSION = MYSQL_IMAGE.split(':')[1];
 

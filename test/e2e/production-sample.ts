@@ -8,7 +8,7 @@ import { runCli } from '../../cli/test/run-cli.ts';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
 import { prepareImages } from '../nodes/images.ts';
-import { installOperator, OPERATOR_NAMESPACE, ok } from '../nodes/operator.ts';
+import { installOperator, ok, OPERATOR_NAMESPACE } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { CLUSTER_DOMAIN, HOST_ADDRESS, IS_IPV6 } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
@@ -18,18 +18,12 @@ import { createConnection } from '../support/mysql/mysql2.ts';
 import { eventually } from '../support/wait.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
+import { say, waitingAloud } from './progress.ts';
 
 const SAMPLE = new URL('../../manifests/samples/production.yaml', import.meta.url);
 const PATIENCE = { withinMs: 420_000, everyMs: 2_000, retry: () => true };
 
-export const say = (text) =>
-  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
-
-export async function until(what, look) {
-  const result = await eventually(what, look, PATIENCE);
-  say(what);
-  return result;
-}
+export const until = waitingAloud(PATIENCE);
 
 export class ProductionSample extends DeployedCluster {
   readonly nodes: NodeCluster;

@@ -23,6 +23,7 @@ import { createConnection } from '../support/mysql/mysql2.ts';
 import { eventually } from '../support/wait.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
+import { say, waitingAloud } from './progress.ts';
 
 const SAMPLE = new URL('../../manifests/samples/production.yaml', import.meta.url);
 const SECOND_KEYS = { accessKeyId: 'second-access-key', secretAccessKey: 'second-secret-key' };
@@ -31,17 +32,11 @@ const megabytes = Number(values.megabytes);
 assert.ok(megabytes >= 10, '--megabytes must be at least 10');
 const PATIENCE = { withinMs: 300_000 + megabytes * 300, everyMs: 2_000, retry: () => true };
 
-const say = (text) =>
-  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
 const get = async (...args) => JSON.parse(await shop.kubectl(['get', ...args, '-o', 'json']));
 const status = async () => (await get('myc', 'shop')).status ?? {};
 const secondStore = (credentialsSecret) => ({ s3: { ...second.settings.s3, credentialsSecret } });
 
-async function until(what, look) {
-  const result = await eventually(what, look, PATIENCE);
-  say(what);
-  return result;
-}
+const until = waitingAloud(PATIENCE);
 
 function condition(type, kind = 'myc') {
   return until(`${kind} shop is ${type}`, async () =>

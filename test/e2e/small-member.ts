@@ -16,6 +16,7 @@ import { findPrograms } from '../nodes/programs.ts';
 import { startMinio } from '../support/backup/minio.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { processesOf } from './pod-processes.ts';
+import { say } from './progress.ts';
 
 const { values } = parseArgs({ options: { minutes: { type: 'string', default: '10' } } });
 const seconds = Number(values.minutes) * 60;
@@ -23,8 +24,6 @@ const seconds = Number(values.minutes) * 60;
 const TABLE_SIZE = 400_000;
 const namespace = 'shop';
 
-const say = (text) =>
-  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
 const get = async (...what) => JSON.parse(await mysql.kubectl(['get', ...what, '-o', 'json']));
 const conditionOf = async (type) =>
   (await get('myc', 'demo')).status?.conditions?.find((it) => it.type === type);

@@ -14,9 +14,8 @@ import { TMPFS, withTmpfsVolumes } from '../nodes/tmpfs-volumes.ts';
 import { saveWitness } from '../nodes/witness.ts';
 import { startMinio } from '../support/backup/minio.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
+import { say } from './progress.ts';
 
-const say = (text) =>
-  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
 const namespace = 'shop';
 const storage = { storageClassName: TMPFS, size: '2Gi' };
 

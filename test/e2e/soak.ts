@@ -5,7 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createConnection } from '../support/mysql/mysql2.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
-import { runOnNodes, say } from './production-sample.ts';
+import { runOnNodes } from './production-sample.ts';
+import { say } from './progress.ts';
 import { trends, usageOfPod } from './resource-usage.ts';
 
 const { values } = parseArgs({

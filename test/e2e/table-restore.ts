@@ -26,6 +26,7 @@ import { eventually } from '../support/wait.ts';
 import { SteadyWriter } from '../support/workloads/steady-writer.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { processesOf } from './pod-processes.ts';
+import { say, waitingAloud } from './progress.ts';
 
 const SAMPLE = new URL('../../manifests/samples/production.yaml', import.meta.url);
 const CLI = ['--conditions=@radondb/source', join(import.meta.dirname, '../../cli/src/main.ts')];
@@ -44,18 +45,12 @@ const DEFINITIONS = [
   "SHOW DATABASES LIKE 'radondb-%'",
 ];
 
-const say = (text) =>
-  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
 const get = async (...args) => JSON.parse(await shop.kubectl(['get', ...args, '-o', 'json']));
 const status = async () => (await get('myc', 'shop')).status ?? {};
 const isReady = async () =>
   (await status()).conditions?.some((it) => it.type === 'Ready' && it.status === 'True');
 
-async function until(what, look, more = {}) {
-  const result = await eventually(what, look, { ...PATIENCE, ...more });
-  say(what);
-  return result;
-}
+const until = waitingAloud(PATIENCE);
 
 /** As an application does, or directly to a member. */
 async function connect(address = undefined) {

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok } from '../nodes/operator.ts';
-import { type ProductionSample, runOnNodes, say, until } from './production-sample.ts';
+import { type ProductionSample, runOnNodes, until } from './production-sample.ts';
+import { say } from './progress.ts';
 
 /** Kubernetes would wait five minutes before it deletes the pod. */
 const TOLERATION = {

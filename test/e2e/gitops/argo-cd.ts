@@ -4,7 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import type { NodeCluster } from '../../nodes/cluster.ts';
 import { ok } from '../../nodes/operator.ts';
-import { say, until } from '../production-sample.ts';
+import { until } from '../production-sample.ts';
+import { say } from '../progress.ts';
 import { Repository } from './repository.ts';
 import { apply, findTool, guide, manifestsIn, ROOT, startServer } from './tool.ts';
 

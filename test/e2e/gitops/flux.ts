@@ -7,7 +7,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import type { NodeCluster } from '../../nodes/cluster.ts';
 import { ok } from '../../nodes/operator.ts';
-import { say, until } from '../production-sample.ts';
+import { until } from '../production-sample.ts';
+import { say } from '../progress.ts';
 import { Repository } from './repository.ts';
 import { apply, findTool, startServer } from './tool.ts';
 

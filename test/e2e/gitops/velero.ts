@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import type { NodeCluster } from '../../nodes/cluster.ts';
 import { ok } from '../../nodes/operator.ts';
 import type { Minio } from '../../support/backup/minio.ts';
-import { say, until } from '../production-sample.ts';
+import { until } from '../production-sample.ts';
+import { say } from '../progress.ts';
 import { apply, environmentOf, findTool, run, startServer } from './tool.ts';
 
 const PLUGINS = ['velero-plugin-for-aws', 'velero-plugin-for-folders'] as const;

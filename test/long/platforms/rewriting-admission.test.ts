@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { CURRENT_ROOT } from '../../compatibility/released.ts';
 import { apiCall } from '../../integration/controller/api-call.ts';
 import { startController } from '../../integration/controller/controller-process.ts';
@@ -10,6 +9,7 @@ import { FakeNodes } from '../../integration/controller/fake-nodes.ts';
 import { startControlPlane } from '../../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
+import { eventually } from '../../support/wait.ts';
 
 const ADMISSION = 'admissionregistration.k8s.io/v1';
 const RIGHTS = ['service-account', 'cluster-role', 'cluster-role-binding', 'role', 'role-binding'];
@@ -69,7 +69,16 @@ it('the controller stops applying a StatefulSet that admission rewrites', { skip
     );
   const before = await applies();
   assert.ok(before.length > 0);
-  // This includes at least one reconcile of a cluster at rest.
-  await sleep(12_000);
+  const port = /"port":(\d+).*controller runs/.exec(controller.log())[1];
+  const reconciles = async () => {
+    const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    const counts = text.matchAll(/^controller_runtime_reconcile_total.*"mysqlcluster".* (\d+)$/gim);
+    return counts.reduce((sum, [, count]) => sum + Number(count), 0);
+  };
+  // The first one may have begun before the applies were counted.
+  const wanted = (await reconciles()) + 2;
+  await eventually('two more reconciles', async () => (await reconciles()) >= wanted, {
+    everyMs: 500,
+  });
   assert.deepEqual(await applies(), before);
 });
