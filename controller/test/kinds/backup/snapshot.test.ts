@@ -291,7 +291,9 @@ describe('a Backup with spec.snapshot', () => {
     const saved = { ...world.backup('b'), spec: { ...running.spec, reclaimPolicy: 'Delete' } };
     const after = async (backup) => {
       await world.recreate(backup);
-      const owners = (await world.all(SNAPSHOTS)).map((it) => it.metadata.ownerReferences.length);
+      const owners = (await world.all(SNAPSHOTS)).map(
+        (it) => it.metadata.ownerReferences?.length ?? 0,
+      );
       return [readyOf(world, 'b').reason, owners, world.job('b')];
     };
     assert.deepEqual(await after(running), ['Interrupted', [0], undefined]);
@@ -310,7 +312,8 @@ describe('a Backup with spec.snapshot', () => {
   it('owns its snapshot unless that is complete and retained', async () => {
     await using world = await aWorld();
     await world.addBackup('b', SNAPSHOT);
-    const owners = () => snapshotOf(world, 'b').metadata.ownerReferences.map(({ name }) => name);
+    const owners = () =>
+      (snapshotOf(world, 'b').metadata.ownerReferences ?? []).map(({ name }) => name);
     assert.deepEqual(owners(), ['b']);
     await complete(world, 'b');
     assert.deepEqual(owners(), []);
