@@ -27,12 +27,12 @@ test('an owner is known by pid, start time and boot', async () => {
 
 test('a second caller waits until the first releases the lock', async (t) => {
   const cacheDir = await aFolder(t);
-  const release = await acquireFetchLock({ cacheDir });
+  const lock = await acquireFetchLock({ cacheDir });
   let giveBack: Promise<void> | null = null;
   const onWait = () => {
-    giveBack = release();
+    giveBack = lock[Symbol.asyncDispose]();
   };
-  await (await acquireFetchLock({ cacheDir, onWait }))();
+  await (await acquireFetchLock({ cacheDir, onWait }))[Symbol.asyncDispose]();
   assert.notEqual(giveBack, null, 'it waited');
   assert.deepEqual(await readdir(cacheDir), []);
 });
@@ -51,10 +51,10 @@ test('a waiter can be aborted without affecting the lock', async (t) => {
 test('the lock of a process that has ended is recovered', async (t) => {
   const cacheDir = await aFolder(t);
   await writeFile(join(cacheDir, 'fetch.lock'), await aGoneOwner());
-  const release = await acquireFetchLock({ cacheDir });
+  const lock = await acquireFetchLock({ cacheDir });
   const text = await readFile(join(cacheDir, 'fetch.lock'), 'utf8');
   assert.equal(text, formatOwner(await currentOwner()));
-  await release();
+  await lock[Symbol.asyncDispose]();
   assert.deepEqual(await readdir(cacheDir), []);
 });
 
@@ -68,7 +68,7 @@ test('a lock of another machine is recovered only when it is old', async (t) => 
   await assert.rejects(young, /it waits/);
   const longAgo = (Date.now() - ABANDONED_AFTER_MS - 1000) / 1000;
   await utimes(path, longAgo, longAgo);
-  await (await acquireFetchLock({ cacheDir }))();
+  await (await acquireFetchLock({ cacheDir }))[Symbol.asyncDispose]();
 });
 
 test('of the working folders only those of ended processes are removed', async (t) => {

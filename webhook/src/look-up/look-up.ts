@@ -1,3 +1,4 @@
+import { aborted } from '@radondb/runtime';
 import type { Facts, Reference } from '../review/facts.ts';
 
 /** Checks whether other objects exist. */
@@ -19,10 +20,8 @@ export async function gatherFacts(
   deadlineMs: number = LOOK_UP_DEADLINE_MS,
 ): Promise<Facts> {
   const controller = new AbortController();
-  const late = new Promise<undefined>((resolve) => {
-    controller.signal.addEventListener('abort', () => resolve(undefined), { once: true });
-  });
-  const timer = setTimeout(() => controller.abort(new Error('the lookup timed out')), deadlineMs);
+  const late = aborted(controller.signal);
+  using _timer = setTimeout(() => controller.abort(new Error('the lookup timed out')), deadlineMs);
   const find = async (reference: Reference): Promise<boolean | undefined> => {
     try {
       return await lookUp.exists(reference, controller.signal);
@@ -30,10 +29,6 @@ export async function gatherFacts(
       return undefined;
     }
   };
-  try {
-    const found = await Promise.all(references.map((it) => Promise.race([find(it), late])));
-    return { missing: references.filter((_, index) => found[index] === false) };
-  } finally {
-    clearTimeout(timer);
-  }
+  const found = await Promise.all(references.map((it) => Promise.race([find(it), late])));
+  return { missing: references.filter((_, index) => found[index] === false) };
 }

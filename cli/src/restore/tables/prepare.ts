@@ -71,26 +71,23 @@ export async function prepare(
 
 async function checkLive({ routes, name }: Command, asked: readonly Wanted[]) {
   await using route = await routes.to(name);
-  const { session: live, isInternal: isRestricted } = await route.view(asked);
-  try {
-    await resetSession(live);
-    const foldsCase = (await live.value('SELECT @@lower_case_table_names')) !== '0';
-    const wanted = foldsCase ? asked.map(inLowerCase) : asked;
-    const [catalog, keys] = [await readCatalog(live), await readForeignKeys(live)];
-    for (const it of wanted) {
-      requireFree(it, catalog);
-      await requireWritable(live, it.toSchema);
-      const triggers = await readTriggers(
-        live,
-        it.toSchema,
-        it.toTable === null ? it.tables : [it.toTable],
-      );
-      await withDefiners(live, route.openDefiner, triggers, async () => {});
-    }
-    return { wanted, isRestricted, warnings: wanted.flatMap((it) => describeChildren(it, keys)) };
-  } finally {
-    await live.end();
+  const { session, isInternal: isRestricted } = await route.view(asked);
+  await using live = session;
+  await resetSession(live);
+  const foldsCase = (await live.value('SELECT @@lower_case_table_names')) !== '0';
+  const wanted = foldsCase ? asked.map(inLowerCase) : asked;
+  const [catalog, keys] = [await readCatalog(live), await readForeignKeys(live)];
+  for (const it of wanted) {
+    requireFree(it, catalog);
+    await requireWritable(live, it.toSchema);
+    const triggers = await readTriggers(
+      live,
+      it.toSchema,
+      it.toTable === null ? it.tables : [it.toTable],
+    );
+    await withDefiners(live, route.openDefiner, triggers, async () => {});
   }
+  return { wanted, isRestricted, warnings: wanted.flatMap((it) => describeChildren(it, keys)) };
 }
 
 export async function confirmOverwrite(

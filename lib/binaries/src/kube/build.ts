@@ -37,21 +37,17 @@ export async function buildParts(options: BuildOptions): Promise<void> {
   await withSignalGuard(options.signal, async (signal) => {
     const onWait = () =>
       onProgress({ step: 'wait', part: first, detail: 'another process is building' });
-    const release = await acquireFetchLock({ cacheDir, onWait, signal });
-    try {
-      await removeAbandonedWork(cacheDir);
-      let go: Go | null = null;
-      for (const part of parts) {
-        const version = await pinnedVersionOf(options.pinsDir, part);
-        const target = partFolder(cacheDir, part, version);
-        const program = executableIn(target, part);
-        const isCached = await isComplete(target, part, version);
-        if (isCached && (await inspectPart(KUBE_PARTS[part], program, signal)).ok) continue;
-        go ??= await readyGo({ ...options, signal });
-        await buildOne({ ...options, signal }, { go, part, version, target });
-      }
-    } finally {
-      await release();
+    await using _lock = await acquireFetchLock({ cacheDir, onWait, signal });
+    await removeAbandonedWork(cacheDir);
+    let go: Go | null = null;
+    for (const part of parts) {
+      const version = await pinnedVersionOf(options.pinsDir, part);
+      const target = partFolder(cacheDir, part, version);
+      const program = executableIn(target, part);
+      const isCached = await isComplete(target, part, version);
+      if (isCached && (await inspectPart(KUBE_PARTS[part], program, signal)).ok) continue;
+      go ??= await readyGo({ ...options, signal });
+      await buildOne({ ...options, signal }, { go, part, version, target });
     }
   });
 }

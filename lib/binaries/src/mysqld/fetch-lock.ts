@@ -20,10 +20,9 @@ export type FetchLockOptions = {
  * Acquires the cache's lock file, and takes over a lock whose process has exited. The lock only
  * avoids duplicate downloads. Correctness does not depend on it, because each download has its own
  * folder and ends with an atomic rename.
- * @returns a function that releases the lock
  * @throws the signal's reason
  */
-export async function acquireFetchLock(options: FetchLockOptions): Promise<() => Promise<void>> {
+export async function acquireFetchLock(options: FetchLockOptions): Promise<AsyncDisposable> {
   const path = join(options.cacheDir, 'fetch.lock');
   const mine = formatOwner(await currentOwner());
   drafts += 1;
@@ -45,11 +44,12 @@ export async function acquireFetchLock(options: FetchLockOptions): Promise<() =>
   } finally {
     await rm(draft, { force: true });
   }
-  return async () => {
+  const release = async (): Promise<void> => {
     // Another process may have considered the lock abandoned and taken it over.
     const text = await readFile(path, 'utf8').catch(() => '');
     if (text === mine) await rm(path, { force: true });
   };
+  return { [Symbol.asyncDispose]: release };
 }
 
 async function tryLink(from: string, to: string): Promise<boolean> {

@@ -28,13 +28,9 @@ export async function fetchMysql(options: FetchOptions): Promise<MysqlInstallati
   return await withSignalGuard(options.signal, async (signal) => {
     const onWait = (): void =>
       onProgress({ step: 'wait', detail: 'another process is fetching MySQL' });
-    const release = await acquireFetchLock({ cacheDir, onWait, signal });
-    try {
-      await removeAbandonedWork(cacheDir);
-      return (await options.searchCache()) ?? (await trySources(sources, { ...options, signal }));
-    } finally {
-      await release();
-    }
+    await using _lock = await acquireFetchLock({ cacheDir, onWait, signal });
+    await removeAbandonedWork(cacheDir);
+    return (await options.searchCache()) ?? (await trySources(sources, { ...options, signal }));
   });
 }
 

@@ -97,11 +97,8 @@ export class ObjectStore<T> implements Store<T> {
     this.#entries.set(entry.key, entry);
     for (const [name, valuesOf] of this.#functions) {
       const index = this.#indexes.get(name);
-      for (const value of valuesOf(entry.object)) {
-        const keys = index?.get(value);
-        if (keys === undefined) index?.set(value, new Set([entry.key]));
-        else keys.add(entry.key);
-      }
+      for (const value of valuesOf(entry.object))
+        index?.getOrInsert(value, new Set()).add(entry.key);
     }
   }
 

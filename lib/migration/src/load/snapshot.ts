@@ -73,11 +73,11 @@ async function obstacle(control: ByteConnection, hasXa: boolean): Promise<string
 async function underLock(request: SnapshotRequest, mode: 'READ' | 'WRITE', hasXa: boolean) {
   const { control, tables } = request;
   const locks = tables.map(({ schema, name }) => `${quoteName(schema, name)} ${mode}`);
-  const locker = await ByteConnection.open(request.login, request.signal);
+  using locker = await ByteConnection.open(request.login, request.signal);
   const id = await locker.value('SELECT CONNECTION_ID()');
   // lock_wait_timeout applies to each table, so it does not limit the whole statement.
   const kill = (): void => void control.run(`KILL ${Number(id)}`).catch(() => {});
-  const timer = setTimeout(kill, LOCK_SECONDS * 1000);
+  using _timer = setTimeout(kill, LOCK_SECONDS * 1000);
   try {
     await locker.run(`SET lock_wait_timeout = ${LOCK_SECONDS}, wait_timeout = ${LOCK_SECONDS}`);
     if (locks.length > 0) await locker.rows(`LOCK TABLES ${locks.join(', ')}`);
@@ -89,9 +89,6 @@ async function underLock(request: SnapshotRequest, mode: 'READ' | 'WRITE', hasXa
   } catch (error) {
     if (error instanceof SqlError) return null;
     throw error;
-  } finally {
-    clearTimeout(timer);
-    locker.close();
   }
 }
 

@@ -23,12 +23,9 @@ export async function withDefiners(
 ): Promise<void> {
   const session = await open();
   if (typeof session !== 'string') {
-    try {
-      await resetSession(session);
-      return await work(session);
-    } finally {
-      await session.end();
-    }
+    await using definer = session;
+    await resetSession(definer);
+    return await work(definer);
   }
   const account = await live.value('SELECT CURRENT_USER()');
   const foreign = definitions.find((it) => programOf(it).definer !== account);
