@@ -14,7 +14,7 @@ import type { Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
 import type { Store } from '../store/store.ts';
 import { describeMissedTime } from './commit-times.ts';
-import { findRecord } from './settings-record.ts';
+import { findSettingsRecord } from './settings-record.ts';
 
 const COPY_BYTES = 1024 ** 2;
 
@@ -75,7 +75,8 @@ export async function writeRelayFile(
     const { taken: all, reachesPoint } = select(wanted, unionGtids(applied, gtids), point);
     const isDue = ({ gtid }: ScannedTransaction): boolean =>
       executed === undefined || !containsGtids(executed, singleGtid(gtid));
-    const record = options.stopsAtSettings && (await findRecord(spool, all.filter(isDue), buffer));
+    const record =
+      options.stopsAtSettings && (await findSettingsRecord(spool, all.filter(isDue), buffer));
     const taken = record ? all.slice(0, all.indexOf(record) + 1) : all;
     const due = taken.filter(isDue);
     for (const range of rangesOf(due)) await copy(spool, range, file, buffer);

@@ -63,7 +63,7 @@ export async function withPolicy(
     const stored = policy && (await readPolicies(session)).find((it) => it.user === user);
     if (stored?.uid !== owner.uid) return plan;
   }
-  const first = await lookAtPolicy(session, request, options);
+  const first = await planPrerequisites(session, request, options);
   if (first !== null || !policy || plan.statements.length + plan.problems.length > 0)
     return first ?? plan;
   const [row] = await session.rows(`SELECT gtids FROM ${POLICY_TABLE} WHERE user = ${quote(user)}`);
@@ -76,7 +76,7 @@ export async function withPolicy(
 }
 
 /** What must happen before the account is created, changed or unlocked, or null if nothing. */
-async function lookAtPolicy(
+async function planPrerequisites(
   session: WriteSession,
   { user, owner, policy }: EnsureAccountRequest,
   { clock, policyGaps, onSessionsEnded }: PolicyOptions,

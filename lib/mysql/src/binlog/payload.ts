@@ -59,9 +59,7 @@ export async function xaInPayload(
 ): Promise<XaChange | null> {
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(BEFORE_BYTES), { position: offset });
   const bytes = buffer.subarray(0, bytesRead);
-  let at = 0;
-  while (readHeader(bytes, at).type !== EVENT_TYPE.TRANSACTION_PAYLOAD)
-    at += readHeader(bytes, at).size;
+  const at = payloadOffset(bytes);
   const { isZstd, begin } = compressedPart(bytes, at + HEADER_BYTES);
   const end = offset + at + readHeader(bytes, at).size - CHECKSUM_BYTES;
   const events = readRange(handle, offset + begin, end);
@@ -74,6 +72,21 @@ export async function xaInPayload(
   if (isZstd) await pipeline(events, createZstdDecompress(), keepLast);
   else await pipeline(events, keepLast);
   return lastXaPrepare(last);
+}
+
+/** Returns the events inside a compressed transaction, or null if they exceed `maxBytes`. */
+export function unpackTransaction(bytes: Buffer, maxBytes: number): Buffer | null {
+  const payload = compressedPart(bytes, payloadOffset(bytes) + HEADER_BYTES);
+  const packed = bytes.subarray(payload.begin, -CHECKSUM_BYTES);
+  if (!payload.isZstd) return packed.length > maxBytes ? null : packed;
+  return payload.unpackedBytes > maxBytes ? null : zstdDecompressSync(packed);
+}
+
+function payloadOffset(transaction: Buffer): number {
+  let at = 0;
+  while (readHeader(transaction, at).type !== EVENT_TYPE.TRANSACTION_PAYLOAD)
+    at += readHeader(transaction, at).size;
+  return at;
 }
 
 /** A read stream would stay attached to the handle, one for each transaction of the file. */
