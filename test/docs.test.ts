@@ -44,12 +44,7 @@ test('relative links and anchors resolve', () => {
 
 test('every page of the manual is in an index', () => {
   const indexes = ['docs/README.md', 'docs/design/adr/README.md', 'docs/runbook/README.md'];
-  const earlierNotes = linksOf('docs/upgrade-notes.md').filter(
-    ({ target }) => target === 'docs/upgrade-notes-earlier.md',
-  );
-  const listed = new Set(
-    [...indexes.flatMap(linksOf), ...earlierNotes].map(({ target }) => target),
-  );
+  const listed = new Set(indexes.flatMap(linksOf).map(({ target }) => target));
   const unlisted = PAGES.filter((page) => page.startsWith('docs/') && !listed.has(page));
   assert.deepEqual(unlisted, ['docs/README.md']);
 });

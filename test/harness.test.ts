@@ -64,7 +64,7 @@ test('only starvation at that time excuses a lost lease', () => {
 test('a rehearsal fails for a requested verification that is missing or has failed', async () => {
   const check = (spec, verification?) => {
     const backup = { metadata: { name: 'manual' }, spec, status: { id: 'a', verification } };
-    return checkVerifications({ list: async () => [backup] }, 0, 0);
+    return checkVerifications({ list: async () => [backup] }, 0);
   };
   await check({ verify: false });
   await check({}, { outcome: 'Verified' });
@@ -79,7 +79,7 @@ test('a rehearsal repeats an incomplete verification once, and then requires it 
     const patch = async (_path, { metadata }) => {
       status.verification = { outcome, request: metadata.annotations['radondb.com/verify'] };
     };
-    return checkVerifications({ list, patch }, 0);
+    return checkVerifications({ list, patch });
   };
   await check('Verified');
   await assert.rejects(check('Incomplete'), /manual: .*Incomplete/);

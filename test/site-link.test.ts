@@ -69,8 +69,7 @@ test("a site learns the other one's CAs, names and backups, and follows a change
       await west.ask();
       return west.link.report().peerProfile.ca === ca;
     });
-  // Without a CA, east answers as an older agent does.
-  assert.deepEqual(west.link.report().peerProfile, { hasBackups: false });
+  assert.deepEqual(west.link.report().peerProfile, {});
   east.config.sites.extraNames = ['db.example.com'];
   await writeFile(east.config.tls.caFile, 'first');
   await hears('first');

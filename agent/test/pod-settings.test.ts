@@ -72,13 +72,12 @@ suite('a restarted container', () => {
   test('keeps the static settings of its pod, and takes the new dynamic ones', async (t) => {
     const { root, read } = await aPod(t, newer);
     const folder = { RADONDB_POD_DIR: root };
-    assert.equal((await read(folder)).pod?.cluster.restartRevision, 's2', 'it is the first');
+    assert.equal((await read(folder)).pod?.cluster.restartRevision, 'os2', 'it is the first');
     const started = { ...CLUSTER, mysql: { ...CLUSTER.mysql, config: { max_connections: 77 } } };
     await saveStartedConfig(root, started);
     const { pod } = await read(folder);
-    assert.equal(pod?.cluster.restartRevision, 's1');
-    assert.equal(pod?.cluster.dynamicRevision, 'r2');
-    assert.deepEqual(pod?.cluster.online, { restartRevision: 'os1', dynamicRevision: 'or2' });
+    assert.equal(pod?.cluster.restartRevision, 'os1');
+    assert.equal(pod?.cluster.dynamicRevision, 'or2');
     assert.equal(pod?.cluster.durability, 'strict');
     assert.equal(pod?.cluster.mysql.memoryBytes, 2 * 1024 ** 3);
     assert.match(pod?.myCnf ?? '', /max[-_]connections *= *90/u);
@@ -90,9 +89,9 @@ suite('a restarted container', () => {
     await saveStartedConfig(root, { ...CLUSTER, clusterId: 'id-0' });
     const revision = async () =>
       (await read({ RADONDB_POD_DIR: root })).pod?.cluster.restartRevision;
-    assert.equal(await revision(), 's2');
+    assert.equal(await revision(), 'os2');
     await writeFile(join(root, 'started-with.json'), '{"half"');
-    assert.equal(await revision(), 's2');
+    assert.equal(await revision(), 'os2');
   });
 });
 

@@ -14,7 +14,6 @@ function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {
     formatVersion: 1,
     ...{ clusterId: 'c', clusterName: 'demo', bootstrap: false, dynamicRevision: 'r1' },
     restartRevision: 's1',
-    online: { restartRevision: 'os1', dynamicRevision: 'or1' },
     members: [{ name: 'demo-0', raftId: 1, serverId: 1, host: 'demo-0' }],
     ports: MEMBER_PORTS,
     failover: { enabled: true, delayMs: 0 },
@@ -120,11 +119,6 @@ suite('settings at a start', () => {
     assert.equal(settings.restartRevision, 's1');
     await settings.apply({ revision: 'r2', config: {} }, set);
     assert.deepEqual([why(), settings.restartRevision], ['', '']);
-    await settings.apply(
-      { revision: 'r2', config: {}, online: { revision: 'o', config: {} } },
-      set,
-    );
-    assert.equal(settings.online.restartRevision, '');
   });
 });
 
@@ -140,26 +134,19 @@ suite('settings without a restart', () => {
     assert.equal(settings.revision, 'r2');
   });
 
-  test('that old agents do not know have their own revision', async () => {
+  test('in `online` replace the others, of which a controller of 0.6.0 sends fewer', async () => {
     const { settings, set, done } = theSettings({ big_tables: true });
-    assert.deepEqual(settings.online, { restartRevision: 'os1', configRevision: 'or1' });
     const online = { revision: 'or2', config: { connection_memory_limit: '2M' } };
     const request = { revision: 'r1', config: {}, online };
     await assert.rejects(settings.apply(request, unreachable), MysqlUnreachableError);
-    assert.equal(settings.online.configRevision, 'or1');
+    assert.equal(settings.revision, 'r1');
     await settings.apply(request, set);
     assert.deepEqual(done, [
       'set big_tables DEFAULT',
       'set connection_memory_limit 2097152',
       'write {"connection_memory_limit":"2M"}',
     ]);
-    assert.deepEqual(settings.online, { restartRevision: 'os1', configRevision: 'or2' });
-  });
-
-  test('that an old controller does not send keep their values', async () => {
-    const { settings, set, done } = theSettings({ big_tables: true });
-    await settings.apply({ revision: 'r2', config: { wait_timeout: 30 } }, set);
-    assert.deepEqual(done, ['set wait_timeout 30', 'write {"big_tables":true,"wait_timeout":30}']);
+    assert.equal(settings.revision, 'or2');
   });
 
   test('are kept for this pod once mysqld has come up with them', () => {

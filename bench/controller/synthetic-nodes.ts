@@ -125,6 +125,7 @@ export class SyntheticNodes {
     const report = JSON.stringify({
       ...reportOf(name, { epoch: 1, primary: `${cluster}-0`, voters, w: 1 }),
       capabilities: CAPABILITIES,
+      tls: { revision: pem('revision'), required: false },
       load: { cpu: 1, activeSessions: 2, connections: 50 },
     });
     const answers = new Map<string | undefined, string>([

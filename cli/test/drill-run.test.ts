@@ -16,11 +16,7 @@ const object = (kind, name, fields = {}, labels = {}) => ({
 });
 
 /** By default, a cluster disappears as soon as it is created. */
-async function drill(
-  t,
-  objects,
-  { spec = {}, flags = [], rejectsEnv = false, onCreate = (_) => {} } = {},
-) {
+async function drill(t, objects, { spec = {}, flags = [], onCreate = (_) => {} } = {}) {
   const writes: string[] = [];
   const pods = [];
   const kubeconfig = await fakeApi(t, ({ method, url, body }) => {
@@ -33,8 +29,6 @@ async function drill(
       const { kind, metadata, spec } = JSON.parse(body);
       const created = object(kind, metadata.name, { spec }, metadata.labels);
       Object.assign(created.metadata, { annotations: metadata.annotations });
-      if (rejectsEnv && spec.pod?.env)
-        return refusal(422, 'Invalid', 'spec.pod.env: needs containers');
       onCreate(created);
       return [201, created];
     }
@@ -76,12 +70,6 @@ test('a selector that matches a scratch pod stops the drill before it creates an
     object('PodDisruptionBudget', 'none', { spec: {} }),
   ];
   assert.deepEqual((await drill(t, harmless, { spec })).writes, ['POST mysqlclusters']);
-});
-
-test('an earlier local operator gets the scratch cluster without the crash variable', async (t) => {
-  const created = [];
-  await drill(t, [], { rejectsEnv: true, onCreate: ({ spec }) => created.push(spec.pod) });
-  assert.deepEqual(created, [{}]);
 });
 
 test('a quota with too little room stops the drill before it creates anything', async (t) => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MemberError } from '@radondb/agent-client';
 import { formatTimeUs } from '@radondb/api';
 import { searchInPages } from '../src/find/pages.ts';
 
@@ -30,14 +29,4 @@ test('each request continues in the same timeline, until there are enough matche
   assert.deepEqual(await search(2), ['7,8', true, ', 70,t']);
   assert.deepEqual(await search(1), ['8', true, ',']);
   assert.deepEqual(await search(3), ['5,7,8', true, ', 70,t']);
-});
-
-test('an agent that cannot search by table does not look like an empty result', async () => {
-  const cause = new MemberError('not a FindRequest', 'PROTOCOL', undefined, ['match: is required']);
-  for (const ask of [() => Promise.reject(new Error('', { cause })), async () => EMPTY]) {
-    await assert.rejects(
-      searchInPages({ table, limit: 1 }, ask, () => {}),
-      /agent is from an earlier release/,
-    );
-  }
 });

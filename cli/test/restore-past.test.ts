@@ -1,27 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeOtherStores, resolveSource, withSecrets } from '@radondb/kube/clusters';
-import { RESTORES } from '@radondb/kube/resources';
 import { openStore } from '../../lib/backup/src/store/open-store.ts';
-import { createRestoring } from '../src/restore/create.ts';
 
 const dayOf = (day) => `2026-03-0${day}T00:00:00Z`;
 const [OLD, NEW] = ['old', 'new'].map((bucket) => ({ s3: { bucket } }));
 const UUID = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
-
-test('--as-of creates nothing if the CRD would drop it', async () => {
-  for (const specOf of [(from) => ({ from }), (from) => ({ bootstrap: { restore: { from } } })]) {
-    const send = async ({ path }) => {
-      assert.match(path, /dryRun=All/);
-      return { status: 201, text: JSON.stringify({ spec: specOf({}) }) };
-    };
-    const object = { spec: specOf({ asOf: dayOf(1) }) };
-    await assert.rejects(
-      createRestoring({ transport: { send }, call: {}, namespace: 'shop' }, RESTORES, object),
-      /does not support --as-of/,
-    );
-  }
-});
 
 test('an agent that ignores asOf has no store to read', async () => {
   const from = { cluster: { name: 'demo' }, store: OLD, asOf: dayOf(1) };

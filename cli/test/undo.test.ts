@@ -16,7 +16,7 @@ const TABLE = {
   conflictSamples: [],
 };
 
-it('omits the field that an earlier agent requires whenever that agent would ignore an option', () => {
+it('sends `gtid` only for one transaction without options', () => {
   assert.deepEqual(wantedOf({ gtid }), { gtid });
   for (const flags of [
     { merge: true },
@@ -28,18 +28,6 @@ it('omits the field that an earlier agent requires whenever that agent would ign
     { gtid: `${gtid}-20` },
   ])
     assert.equal(wantedOf({ gtid, ...flags }).gtid, undefined);
-});
-
-it('sends a list of tables, which 0.4.0 rejects, only with options that it would ignore', () => {
-  const isList = (flags) => Array.isArray(wantedOf({ gtid, ...flags }).selection.table);
-  assert.equal(isList({ table: ['a.b'], column: ['c'], merge: true }), false);
-  for (const flags of [
-    { kind: ['delete'] },
-    { table: ['a.b'], onlySelected: true },
-    { table: ['a.b', 'a.c'] },
-    { table: ['a.b'], column: ['c', 'd'] },
-  ])
-    assert.equal(isList(flags), true);
 });
 
 it('ends a dry run with the command for the same selection and place', () => {
@@ -58,13 +46,11 @@ it('ends a dry run with the command for the same selection and place', () => {
   );
 });
 
-it('warns of other tables also with a conflict, and with the result of 0.4.0', () => {
-  const tables = [TABLE, { ...TABLE, name: 'payment', inserted: 412, updated: 0 }];
+it('warns of other tables also with a conflict', () => {
+  const effects = { deletes: 412, updates: 0, inserts: 0, columns: [] };
+  const tables = [TABLE, { ...TABLE, name: 'payment', inserted: 412, updated: 0, effects }];
   const plan = (outcome) => describePlan(SUBJECT, { gtid, table: ['app.t'] }, { outcome, tables });
-  assert.match(
-    plan('possible'),
-    /deletes up to 412 rows of app\.payment\nWarning: .* app\.payment,/,
-  );
+  assert.match(plan('possible'), /deletes 412 rows of app\.payment\nWarning: .* app\.payment,/);
   assert.match(plan('conflict'), /Warning: .* app\.payment,.* --only-selected/);
 });
 
@@ -84,12 +70,11 @@ it('refuses an incomplete selection', () => {
 
 it('suggests a merge, and then skipping, with fixed times', () => {
   const flags = { table: ['app.t'], since: 0, until: 1 };
-  const result = { outcome: 'conflict', tables: [TABLE] };
-  assert.match(describeOutcome(SUBJECT, flags, result), /--until 1970\S+\.000001Z --merge$/m);
-  assert.match(
-    describeOutcome(SUBJECT, { ...flags, merge: true }, result),
-    /--merge --skip-conflicts$/m,
-  );
+  const advice = (given, options) =>
+    describeOutcome(SUBJECT, given, { outcome: 'conflict', tables: [TABLE], retry: { options } });
+  assert.match(advice(flags, { merge: true }), /--until 1970\S+\.000001Z --merge$/m);
+  const merging = { ...flags, merge: true };
+  assert.match(advice(merging, { skipConflicts: true }), /--merge --skip-conflicts$/m);
 });
 
 it('says that an earlier undo was partial', () => {

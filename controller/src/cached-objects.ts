@@ -10,7 +10,6 @@ import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { awaitsFiles, RESTORE_HELPER } from './kinds/cluster/copy/restoring-pods.ts';
 import { isPodReady } from './kinds/cluster/facts/pods.ts';
-import { proxyContainersOf } from './kinds/cluster/proxy/facts.ts';
 import { LAST_APPLIED } from './kinds/cluster/resources/metadata.ts';
 import { MYSQL_CONTAINER } from './kinds/cluster/resources/pod-template.ts';
 import { INSTALLER, installerImageOf } from './kinds/cluster/rollout/agent-image.ts';
@@ -61,7 +60,7 @@ function pod(object: KubeObject): KubeObject {
         { name: INSTALLER, image },
         ...(awaitsFiles(object) ? [{ name: RESTORE_HELPER }] : []),
       ],
-      containers: [{ name: MYSQL_CONTAINER, image: imageIn(object) }, ...proxyContainersOf(object)],
+      containers: [{ name: MYSQL_CONTAINER, image: imageIn(object) }],
     },
     status: {
       podIP,

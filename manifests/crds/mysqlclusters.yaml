@@ -6017,7 +6017,7 @@ spec:
                       description: The newer patch that autoUpdate uses in place of spec.mysql.image.
                     credentialsRevision:
                       type: string
-                      description: Changes when a new application password requires a restart, as it does with older agents.
+                      description: The digest of the application credentials in the revision of the pods.
                 verify:
                   type: object
                   required:

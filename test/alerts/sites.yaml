@@ -71,7 +71,7 @@ RadonDBSiteWithoutBackups:
   - when: only the certificates differ
     at: 16m
     series:
-      radondb_automation_condition{demo,condition="SiteCertificatesMatch",reason="PeerCaUnknown"}: 1
+      radondb_automation_condition{demo,condition="SiteCertificatesMatch",reason="ExtraNamesDiffer"}: 1
     fires: []
 RadonDBSiteArchiveUnreadable:
   - when: the standby has no key

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { userCacheDir } from '@radondb/binaries/cache';
 
-/** CI tests against the last release, and the long tier against the earlier ones. */
+/** CI tests against the last release. The long tier opens what the earlier ones have stored. */
 export const FIRST_RELEASE = '430f9bd2842d2ef29109b0fef103b00a1352ef53';
 export const SECOND_RELEASE = 'ec32ceb4c63010694b21dea2a0b8f50240c0ce9c';
 export const THIRD_RELEASE = '5f31d25e719ce9127ab1ce648153e9c0c2e13fbf';
@@ -20,11 +20,8 @@ export const CURRENT_ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 const run = promisify(execFile);
 
-/**
- * The root of the released tree. The first call extracts it from Git and runs `npm ci` in it.
- * The default is for the long tests that depend on what 0.1.0 lacks.
- */
-export async function releasedRoot(commit = SECOND_RELEASE): Promise<string> {
+/** The root of the released tree. The first call extracts it from Git and runs `npm ci` in it. */
+export async function releasedRoot(commit: string): Promise<string> {
   const parent = join(userCacheDir(process.env), 'released');
   const root = join(parent, commit);
   if (existsSync(root)) return root;

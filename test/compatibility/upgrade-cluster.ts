@@ -2,19 +2,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomInt, randomUUID } from 'node:crypto';
-import { existsSync, globSync, statSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { request } from 'node:https';
+import { globSync, statSync } from 'node:fs';
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
-import { pathToFileURL } from 'node:url';
-import { MEMBER_PORTS } from '@radondb/api';
-import { pino } from 'pino';
-import { parse, parseAllDocuments } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { takeFreePort } from '../../local-runtime/src/ports/free-port.ts';
-import { type Programs, preparePrograms } from '../../local-runtime/src/programs.ts';
-import { apiCall } from '../integration/controller/api-call.ts';
 import { connectMysql } from '../support/cluster/profile.ts';
 import { DemoCluster } from '../support/cluster/radondb-command.ts';
 import { findRealMysqld } from '../support/mysql/mysqld-sandbox.ts';
@@ -24,16 +17,15 @@ import {
   FIFTH_RELEASE,
   FIRST_RELEASE,
   FOURTH_RELEASE,
+  LAST_RELEASE,
   releasedRoot,
   SECOND_RELEASE,
-  SIXTH_RELEASE,
   THIRD_RELEASE,
 } from './released.ts';
+import { CLUSTER, CORE, OURS, releasedCluster } from './released-cluster.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
-const OURS = '/apis/radondb.com/v1/namespaces/default';
-const CORE = '/api/v1/namespaces/default';
 const DEFAULTS = `SELECT @@sql_mode, @@log_bin_trust_function_creators, @@disabled_storage_engines,
   @@innodb_native_foreign_keys, @@collation_server`;
 
@@ -46,21 +38,19 @@ const ADDED_KEYS = [
   'demo-tls/revision',
 ];
 
+/** Of a release before the last one, only the stored data is tested. */
 export function testClusterOf(commit) {
   describe('a cluster that the released code created', { skip }, () => upgradeCluster(commit));
 }
 
 function upgradeCluster(commit) {
   const addedKeys = commit === FIRST_RELEASE ? ADDED_KEYS : [];
-  const hasAdministrators = ![FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE].includes(commit);
-  const undoesSets = hasAdministrators && commit !== FOURTH_RELEASE;
-  /** MD5() and accounts that expire came with 0.6.0. */
-  const isSince060 = undoesSets && ![FIFTH_RELEASE, SIXTH_RELEASE].includes(commit);
-  const expiry = isSince060 ? 'accepts' : 'locks';
-  const verdict = hasAdministrators ? 'accepts' : 'refuses';
+  const undoesSets = ![FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE].includes(
+    commit,
+  );
   let demo: DemoCluster;
+  let cluster: ReturnType<typeof releasedCluster>;
   let released: string;
-  let programs: Programs;
   let login: Login;
   let writer: SteadyWriter;
   let undone: string;
@@ -82,16 +72,8 @@ function upgradeCluster(commit) {
     await writeFile(file, JSON.stringify(state));
   }
 
-  const use = (root) => {
-    demo.main = join(root, 'cli/src/main.ts');
-  };
-
-  async function api(method, path, body?) {
-    const { clusters, users } = parse(await readFile(join(demo.data, 'api/kubeconfig'), 'utf8'));
-    const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
-    const plane = { url: server, caPem: atob(ca), token: users[0].user.token };
-    return await apiCall(plane, method, path, body);
-  }
+  const api = (method, path, body?) => cluster.api(method, path, body);
+  const agents = () => cluster.agents();
 
   async function query(as, ...statements) {
     const { host, port, user, password, database } = { ...login, ...as };
@@ -105,11 +87,7 @@ function upgradeCluster(commit) {
     }
   }
 
-  async function isReady(path) {
-    const { metadata, status } = await api('GET', path);
-    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-    return ready?.status === 'True' && status.observedGeneration === metadata.generation;
-  }
+  const isReady = async (path) => (await cluster.conditionOf(path, 'Ready'))?.startsWith('True');
 
   async function account(name) {
     await demo.eventually(`user ${name} is Ready`, () => isReady(`${OURS}/mysqlusers/${name}`));
@@ -117,33 +95,14 @@ function upgradeCluster(commit) {
     return { user: name, password: atob(data.password), database: 'orders' };
   }
 
-  async function checkAdministrator(refusal: RegExp) {
-    if (hasAdministrators) {
-      await demo.eventually('the administrator is Ready', () => isReady(`${OURS}/mysqlusers/dba`));
-      return;
-    }
-    await demo.eventually('the administrator is refused', async () => {
-      const { status } = await api('GET', `${OURS}/mysqlusers/dba`);
-      const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-      return ready?.reason === 'AccountsNotProtected' && refusal.test(ready.message);
-    });
-  }
+  const checkAdministrator = () =>
+    demo.eventually('the administrator is Ready', () => isReady(`${OURS}/mysqlusers/dba`));
 
   const guest = { user: 'guest', password: randomUUID(), database: undefined };
 
-  async function checkExpiringAccount(refusal: RegExp) {
-    if (isSince060) {
-      await account('guest');
-      await query(guest, 'DO 1');
-      return;
-    }
-    await demo.eventually('the expiry is refused', async () => {
-      const { status } = await api('GET', `${OURS}/mysqlusers/guest`);
-      const ready = status.conditions.find(({ type }) => type === 'Ready');
-      return ready.reason === 'PolicyNotEnforced' && refusal.test(ready.message);
-    });
-    if (commit === FIRST_RELEASE) return;
-    await assert.rejects(query(guest, 'DO 1'), /Account is locked/);
+  async function checkGuest() {
+    await account('guest');
+    await query(guest, 'DO 1');
   }
 
   /** Everything that a user would miss. */
@@ -171,38 +130,6 @@ function upgradeCluster(commit) {
     };
   }
 
-  /** The member's own report. */
-  async function reportOf(name) {
-    const { status } = await api('GET', `${CORE}/pods/${name}`);
-    const file = (path) => readFile(join(demo.data, 'clusters/demo', path));
-    const options = {
-      host: status.podIP,
-      port: MEMBER_PORTS.api,
-      path: '/v1/status',
-      ca: await file('ca.crt'),
-      cert: await file('operator/tls.crt'),
-      key: await file('operator/tls.key'),
-      checkServerIdentity: () => undefined,
-      agent: false,
-    };
-    return await new Promise((resolve, reject) => {
-      request(options, (response) => resolve(json(response)))
-        .on('error', reject)
-        .end();
-    });
-  }
-
-  /** A current agent creates this file when it starts beside released ones. */
-  const markerOf = (pid) => join(demo.folder, `current-agent-${pid}`);
-
-  async function agents() {
-    const reports = await Promise.all(['demo-0', 'demo-1', 'demo-2'].map(reportOf));
-    return reports.map(({ member, role, agentPid, mysqldPid }) => {
-      const version = existsSync(markerOf(agentPid)) ? 'current' : 'released';
-      return { member, role, version, agentPid, mysqldPid };
-    });
-  }
-
   const primary = async () => (await agents()).find(({ role }) => role === 'primary');
 
   async function moreWrites() {
@@ -214,18 +141,8 @@ function upgradeCluster(commit) {
     });
   }
 
-  /** Kills a member's processes. It comes back with the agent that is installed now. */
-  async function crash({ member, agentPid, mysqldPid }) {
-    process.kill(mysqldPid, 'SIGKILL');
-    process.kill(agentPid, 'SIGKILL');
-    await demo.eventually(
-      `${member} replicates again`,
-      async () => {
-        const report = await reportOf(member).catch(() => null);
-        return report?.agentPid !== agentPid && report?.state === 'following';
-      },
-      180_000,
-    );
+  async function crash(agent) {
+    await cluster.crash(agent);
     await moreWrites();
   }
 
@@ -261,9 +178,8 @@ function upgradeCluster(commit) {
   before(async () => {
     released = await releasedRoot(commit);
     demo = new DemoCluster(commit === FIRST_RELEASE ? {} : { RADONDB_LOCAL_BACKUPS: 'manual' });
-    await mkdir(join(demo.folder, 'current'));
-    programs = await preparePrograms(join(demo.folder, 'current'), pino({ level: 'silent' }));
-    use(released);
+    cluster = releasedCluster(demo);
+    cluster.use(released);
     await up();
     for (const name of ['orders', 'reports']) {
       const data = { password: btoa(randomUUID()) };
@@ -288,7 +204,8 @@ function upgradeCluster(commit) {
     await demo.ok('down');
     await leaveDefaultPorts();
     // The folder contains its own path, so the copy is later moved back to the same place.
-    execFileSync('cp', ['-a', '--sparse=always', demo.data, `${demo.data}.released`]);
+    if (commit === LAST_RELEASE)
+      execFileSync('cp', ['-a', '--sparse=always', demo.data, `${demo.data}.released`]);
   });
   after(async () => {
     await writer?.close();
@@ -298,7 +215,7 @@ function upgradeCluster(commit) {
   it('opens with the current code, with all its contents, and can rotate its CA', async () => {
     const agent = () => readFile(join(demo.data, 'programs/agent.mjs'));
     const releasedAgent = await agent();
-    use(CURRENT_ROOT);
+    cluster.use(CURRENT_ROOT);
     try {
       await up();
       assert.equal(stored.rows.length, 2);
@@ -309,7 +226,7 @@ function upgradeCluster(commit) {
       if (undoesSets) {
         const again = await demo.run('undo', 'demo', '--gtid', undone, '--table', 'app.prices');
         assert.equal(again.code, 1);
-        // Since 0.5.0, the record names the skipped rows, and only those are tried again.
+        // A record of 0.4.0 does not name the skipped rows, so they cannot be tried again.
         const partial = /already partly undone.*undo of 2 transactions was partial/s;
         assert.match(again.err, commit === FIFTH_RELEASE ? partial : /: 1 of its rows has changed/);
         const prices = await query({}, 'SELECT price FROM prices ORDER BY id');
@@ -334,70 +251,40 @@ function upgradeCluster(commit) {
     }
   });
 
+  if (commit !== LAST_RELEASE) return;
+
   it('restarts no database when the operator is upgraded', async () => {
     await rm(demo.data, { recursive: true });
     await rename(`${demo.data}.released`, demo.data);
-    use(released);
+    cluster.use(released);
     await up();
     writer = await steadyWriter(login);
     const earlier = await agents();
 
-    // The local runtime restarts its control plane from this file: API, webhook and controller.
-    const program = join(demo.data, 'programs/control-plane.mjs');
-    const upgraded = join(demo.folder, 'upgraded');
-    const manifests = JSON.stringify(join(CURRENT_ROOT, 'manifests'));
-    await writeFile(
-      program,
-      `process.argv[process.argv.indexOf('--manifests') + 1] = ${manifests};
-       (await import('node:fs')).writeFileSync(${JSON.stringify(upgraded)}, '');
-       await import(${JSON.stringify(pathToFileURL(programs.controlPlane))});`,
-    );
-    process.kill(await pidOf(program), 'SIGKILL');
-    await demo.eventually('the current control plane starts', () =>
-      readFile(upgraded).then(
-        () => true,
-        () => false,
-      ),
-    );
+    await cluster.upgradeOperator();
 
     // These changes prove that the current controller has reconciled with the released agents.
-    const cluster = `${OURS}/mysqlclusters/demo`;
-    const change = { spec: { mysql: { config: { max_connections: 201 } } } };
-    await demo.eventually('the current webhook admits a change', () =>
-      api('PATCH', cluster, change).then(Boolean, () => false),
-    );
+    await cluster.change({ mysql: { config: { max_connections: 201 } } });
     const user = `${OURS}/mysqlusers/orders`;
     await api('PATCH', user, { spec: { limits: { maxUserConnections: 99 } } });
     const limits = 'SELECT @@max_connections AS server, @@max_user_connections AS account';
     const orders = await account('orders');
     await demo.eventually('both changes are applied', async () => {
       const [{ server, account }] = await query(orders, limits);
-      return server === 201 && account === 99 && (await isReady(cluster));
+      return server === 201 && account === 99 && (await isReady(CLUSTER));
     });
-    const { conditions } = (await api('GET', cluster)).status;
+    const { conditions } = (await api('GET', CLUSTER)).status;
     assert.equal(conditions.find(({ type }) => type === 'PendingRestart').status, 'False');
     await moreWrites();
     assert.deepEqual(await agents(), earlier);
   });
 
-  it(`${isSince060 ? 'keeps' : 'loads no'} MD5() while a member runs a released agent`, async () => {
-    if (isSince060) {
-      const rows = await query({}, "SELECT MD5('') AS digest");
-      assert.deepEqual(rows, [{ digest: 'd41d8cd98f00b204e9800998ecf8427e' }]);
-      return;
-    }
-    const [cluster, earlier] = [`${OURS}/mysqlclusters/demo`, await agents()];
-    await api('PATCH', cluster, { spec: { mysql: { classicHashing: true } } });
-    await demo.eventually('the agents are named', async () => {
-      const { conditions } = (await api('GET', cluster)).status;
-      return conditions.some(({ message }) => /ignores spec.mysql.classicHashing/.test(message));
-    });
-    await moreWrites();
-    assert.deepEqual(await agents(), earlier);
-    await api('PATCH', cluster, { spec: { mysql: { classicHashing: null } } });
+  it('keeps MD5() while a member runs a released agent', async () => {
+    const rows = await query({}, "SELECT MD5('') AS digest");
+    assert.deepEqual(rows, [{ digest: 'd41d8cd98f00b204e9800998ecf8427e' }]);
   });
 
-  it(`${verdict} an administrator while the primary runs a released agent`, async () => {
+  it('accepts an administrator while the primary runs a released agent', async () => {
     const spec = { clusterRef: { name: 'demo' }, administrator: true };
     await api('POST', `${OURS}/mysqlusers`, {
       apiVersion: 'radondb.com/v1',
@@ -405,10 +292,10 @@ function upgradeCluster(commit) {
       metadata: { name: 'dba' },
       spec,
     });
-    await checkAdministrator(/restart/i);
+    await checkAdministrator();
   });
 
-  it(`${expiry} an account that is to expire while the primary runs a released agent`, async () => {
+  it('accepts an account that is to expire while the primary runs a released agent', async () => {
     const metadata = { name: 'guest' };
     const data = { password: btoa(guest.password) };
     await api('POST', `${CORE}/secrets`, { apiVersion: 'v1', kind: 'Secret', metadata, data });
@@ -416,21 +303,15 @@ function upgradeCluster(commit) {
       ...{ apiVersion: 'radondb.com/v1', kind: 'MysqlUser', metadata },
       spec: { clusterRef: { name: 'demo' }, passwordSecretRef: metadata },
     });
-    await account('guest');
-    await query(guest, 'DO 1');
+    await checkGuest();
     await api('PATCH', `${OURS}/mysqlusers/guest`, {
       spec: { expiresAt: '2100-01-01T00:00:00Z' },
     });
-    await checkExpiringAccount(/needs a newer agent/);
+    await checkGuest();
   });
 
   it('switches over from a released agent to a current one', async () => {
-    await writeFile(
-      join(demo.data, 'programs/agent.mjs'),
-      `(await import('node:fs')).writeFileSync(${JSON.stringify(markerOf(''))} + process.pid, '');
-       await import(${JSON.stringify(pathToFileURL(programs.agent))});`,
-    );
-    use(CURRENT_ROOT);
+    await cluster.installAgent();
     const replica = (await agents()).find(({ role }) => role === 'replica');
     await crash(replica);
     await demo.eventually('the cluster is Ready', () => isReady(`${OURS}/mysqlclusters/demo`));
@@ -440,20 +321,18 @@ function upgradeCluster(commit) {
     assert.equal((await primary()).version, 'current');
   });
 
-  it(`${verdict} an administrator while a replica runs a released agent`, async () => {
+  it('accepts an administrator while a replica runs a released agent', async () => {
     await api('PATCH', `${OURS}/mysqlusers/dba`, { spec: { limits: { maxUserConnections: 9 } } });
-    await checkAdministrator(/not confirmed for demo-/);
+    await checkAdministrator();
   });
 
-  it(`${expiry} that account while a replica runs a released agent`, async () => {
-    if (isSince060)
-      await api('PATCH', `${OURS}/mysqlusers/guest`, {
-        spec: { expiresAt: '2101-01-01T00:00:00Z' },
-      });
-    await checkExpiringAccount(/not confirmed for demo-/);
+  it('accepts that account while a replica runs a released agent', async () => {
+    await api('PATCH', `${OURS}/mysqlusers/guest`, {
+      spec: { expiresAt: '2101-01-01T00:00:00Z' },
+    });
+    await checkGuest();
     await api('PATCH', `${OURS}/mysqlusers/guest`, { spec: { expiresAt: null } });
-    await account('guest');
-    await query(guest, 'DO 1');
+    await checkGuest();
   });
 
   it('fails over from a current agent to a released one', async () => {
@@ -467,27 +346,5 @@ function upgradeCluster(commit) {
     assert.deepEqual(versions.toSorted(), ['current', 'current', 'released']);
   });
 
-  it('has every acknowledged row on every member', async () => {
-    const { acknowledged } = await writer.stop();
-    assert.ok(acknowledged.length >= 250);
-    await demo.whole();
-    const { members } = await demo.status();
-    assert.equal(members.length, 3);
-    for (const { name, local } of members) {
-      const [host, port] = local.mysqlAddress.split(':');
-      const rows = await query({ host, port: Number(port) }, 'SELECT n FROM steady');
-      const present = new Set(rows.map(({ n }) => n));
-      const lost = acknowledged.filter((n) => !present.has(n));
-      assert.deepEqual(lost, [], `${name} lacks acknowledged rows`);
-    }
-  });
-}
-
-/** The process that runs a program in this test's own folder. */
-export async function pidOf(program) {
-  for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
-    const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
-    if (command.split('\0').includes(program)) return Number(pid);
-  }
-  assert.fail(`no process runs ${program}`);
+  it('has every acknowledged row on every member', () => cluster.assertNothingLost(writer));
 }

@@ -22,7 +22,7 @@ import { CURRENT_ROOT, releasedRoot } from './released.ts';
 import { listedSurface, surfaceOf } from './surface.ts';
 
 const RIGHTS = ['service-account', 'cluster-role', 'cluster-role-binding', 'role', 'role-binding'];
-const REVISION = 'radondb.com/revision';
+const REVISION = 'radondb.com/static-revision';
 const NEW_AGENT = 'radondb/mysql-agent:upgraded';
 const DEFAULTED = join(import.meta.dirname, 'defaulted-cluster.yaml');
 const WITHIN_MS = 180_000;

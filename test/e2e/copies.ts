@@ -2,11 +2,9 @@
  * The production sample is copied into another namespace under writes, and then replaced by such a
  * copy. Run by long/copies/cluster/{velero,copies}-pods*.test.ts.
  *
- * Usage: copies.ts velero|everything [REVISION]. With a revision, the original runs the agents of
- * that release, and only the first part runs. See namespace-copy.ts for the two tools.
+ * Usage: copies.ts velero|everything. See namespace-copy.ts for the two tools.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,8 +12,8 @@ import { parseAllDocuments } from 'yaml';
 import { runCli } from '../../cli/test/run-cli.ts';
 import { startNodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
-import { prepareImages, previousVersion } from '../nodes/images.ts';
-import { installOperator, installPrevious, ok, OPERATOR_NAMESPACE } from '../nodes/operator.ts';
+import { prepareImages } from '../nodes/images.ts';
+import { installOperator, OPERATOR_NAMESPACE, ok } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { HOST_ADDRESS } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
@@ -29,7 +27,7 @@ import { say, waitingAloud } from './progress.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const SAMPLE = 'manifests/samples/production.yaml';
-const [tool, revision] = process.argv.slice(2);
+const [tool] = process.argv.slice(2);
 const get = async (mysql, ...args) =>
   JSON.parse(await mysql.kubectl(['get', ...args, '-o', 'json']));
 const statusOf = async (mysql) => (await get(mysql, 'myc', mysql.name)).status ?? {};
@@ -73,11 +71,9 @@ async function sql(mysql, text, secret = `${mysql.name}-credentials`) {
 }
 
 async function createProduction() {
-  // An earlier operator rejects the newer fields of today's sample.
-  const sample = revision
-    ? execFileSync('git', ['show', `${revision}:${SAMPLE}`], { cwd: ROOT })
-    : readFileSync(join(ROOT, SAMPLE));
-  const objects = parseAllDocuments(String(sample)).map((it) => it.toJS());
+  const objects = parseAllDocuments(readFileSync(join(ROOT, SAMPLE), 'utf8')).map((it) =>
+    it.toJS(),
+  );
   const { spec } = objects[0];
   spec.backup.store.s3 = { ...minio.settings.s3, credentialsSecret: 'shop-s3' };
   // Two such clusters must fit on nodes with two processors.
@@ -99,17 +95,6 @@ async function createProduction() {
   );
 }
 
-async function upgradeOperator() {
-  const containers = async () => (await shop.pods()).map((it) => it.containerId);
-  const before = await containers();
-  await installOperator(nodes);
-  await until(
-    'the claims record their home',
-    async () => (await get(shop, 'pvc', 'data-shop-2')).metadata.annotations['radondb.com/home'],
-  );
-  assert.deepEqual(await containers(), before);
-}
-
 async function remove(mysql) {
   await mysql.patch({ deletionProtection: false });
   const { items: claims } = await get(mysql, 'pvc');
@@ -124,9 +109,7 @@ async function finishRestore(mysql, finish) {
   const began = performance.now();
   for (const pod of ['shop-0', 'shop-1', 'shop-2'])
     await until(`${mysql.namespace}/${pod} waits`, async () =>
-      revision === undefined
-        ? /appears to be a copy/.test(await mysql.kubectl(['logs', pod, '-c', 'mysql']))
-        : /"shop-config" not found/.test(await mysql.kubectl(['events', '--for', `pod/${pod}`])),
+      /appears to be a copy/.test(await mysql.kubectl(['logs', pod, '-c', 'mysql'])),
     );
   const { items: proxies } = await get(mysql, 'pods', '-l', 'app.kubernetes.io/name=mysql-proxy');
   assert.deepEqual(
@@ -138,16 +121,8 @@ async function finishRestore(mysql, finish) {
   say(
     `the copy opened ${((performance.now() - began) / 1_000).toFixed(0)} s after its pods were restored`,
   );
-  // A copied proxy pod of 0.4.0 refuses TLS clients, as the upgrade notes say.
-  if (revision === undefined) {
-    await condition(mysql, 'ProxyReady');
-    await sql(mysql, 'SELECT 1', 'shop-mysql');
-  } else
-    await until('ProxyReady names the copied pods', async () =>
-      (await statusOf(mysql)).conditions.some(
-        (it) => it.type === 'ProxyReady' && it.status === 'False' && /were copied/.test(it.message),
-      ),
-    );
+  await condition(mysql, 'ProxyReady');
+  await sql(mysql, 'SELECT 1', 'shop-mysql');
   await ok(nodes, ['rollout', 'resume', 'deploy/shop-proxy', '-n', mysql.namespace]);
 }
 
@@ -251,21 +226,16 @@ async function takeOverStore(separated, writer) {
 }
 
 const programs = await findPrograms(process.env);
-const { images, previous } = await enterOwnMachine(async () => ({
-  images: await prepareImages(),
-  previous: revision && (await previousVersion(revision)),
-}));
+const images = await enterOwnMachine(() => prepareImages());
 const signal = AbortSignal.timeout(1_700_000);
 const nodes = await startNodeCluster({ nodes: 3, programs, signal, onStep: say });
 const minio = await startMinio({ host: HOST_ADDRESS });
 const shop = new DeployedCluster(nodes, 'shop', 'shop');
 let writer: SteadyWriter | undefined;
 try {
-  if (previous) await installPrevious(nodes, previous);
   for (const archive of images) await nodes.importImages(archive);
-  if (!previous) await installOperator(nodes);
+  await installOperator(nodes);
   await createProduction();
-  if (previous) await upgradeOperator();
   writer = new SteadyWriter({
     connect: () => connect(shop, 'shop-credentials'),
     write: (session, n) => session.query(`INSERT INTO app.steady VALUES (${n})`),
@@ -281,15 +251,15 @@ try {
   const backup = {
     rows,
     restore: await (tool === 'velero'
-      ? backUpWithVelero(original, minio, revision !== undefined)
-      : backUpEverything(original, revision !== undefined)),
+      ? backUpWithVelero(original, minio)
+      : backUpEverything(original)),
   };
   await condition(shop, 'Ready');
   await copyToStaging(backup, writer);
-  if (tool !== 'velero' && !previous) {
+  if (tool !== 'velero') {
     await replaceServiceAccount();
     await replaceProduction(backup, writer);
-  } else if (!previous) await takeOverStore(await replaceProduction(backup, writer), writer);
+  } else await takeOverStore(await replaceProduction(backup, writer), writer);
 } catch (error) {
   const logs = join(tmpdir(), `radondb-copies-logs-${process.pid}`);
   say(`${error.stack}\nThe logs are in ${logs}`);

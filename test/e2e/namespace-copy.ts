@@ -13,22 +13,12 @@ import { applyTo } from '../nodes/control-plane.ts';
 import { ok } from '../nodes/operator.ts';
 import type { Minio } from '../support/backup/minio.ts';
 import type { DeployedCluster } from './deployed-cluster.ts';
-import { apply, guide } from './gitops/tool.ts';
+import { guide } from './gitops/tool.ts';
 import { startVelero } from './gitops/velero.ts';
 import { processesOf } from './pod-processes.ts';
 
 const FIRST = 'pvc,sa,secrets,configmaps,pods,replicasets,services';
 const THEN = 'mybk,mybs,deployments,myc,myd,myu,pdb,rolebindings,roles,statefulsets';
-/** The copied proxy pods serve until the caller resumes the rollout, which can take minutes. */
-const PAUSE_DEPLOYMENTS = {
-  version: 'v1',
-  resourceModifierRules: [
-    {
-      conditions: { groupResource: 'deployments.apps' },
-      mergePatches: [{ patchData: '{"spec":{"paused":true}}' }],
-    },
-  ],
-};
 
 interface Original {
   readonly nodes: NodeCluster;
@@ -66,8 +56,8 @@ async function snapshot({ mysql, settle }: Original, { member, spec }) {
   return files;
 }
 
-/** Runs the commands of docs/guides/copies.md. @param inSteps restores the pods first */
-export async function backUpWithVelero(original: Original, minio: Minio, inSteps: boolean) {
+/** Runs the commands of docs/guides/copies.md. */
+export async function backUpWithVelero(original: Original, minio: Minio) {
   const { nodes, mysql } = original;
   const volumes = await volumesOf(mysql);
   const velero = await startVelero(nodes, minio, (folder) => {
@@ -79,28 +69,21 @@ export async function backUpWithVelero(original: Original, minio: Minio, inSteps
   assert.equal((await velero(backUp)).volumeSnapshotsCompleted, volumes.length);
   return async (namespace: string) => {
     const command = namespace === 'staging' ? restore : restore.replace(/ --namespace-map.*/, '');
-    if (!inSteps) return void (await velero(command));
-    const metadata = { name: 'pause', namespace: 'velero' };
-    const data = { rules: JSON.stringify(PAUSE_DEPLOYMENTS) };
-    await apply(nodes, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
-    await velero(`${command} --exclude-resources ${THEN}`);
-    return () =>
-      velero(`${command} --include-resources ${THEN} --resource-modifier-configmap pause`);
+    await velero(command);
   };
 }
 
-/** @param honorsLabel as Velero does. Other tools also copy the objects that ask to be excluded. */
-export async function backUpEverything(original: Original, honorsLabel: boolean) {
+/** Unlike Velero, it also copies the objects that ask to be excluded. */
+export async function backUpEverything(original: Original) {
   const { nodes, mysql } = original;
   const volumes = [];
   for (const volume of await volumesOf(mysql))
     volumes.push({ ...volume, files: await snapshot(original, volume) });
   const [first, later] = [(await get(mysql, FIRST)).items, (await get(mysql, THEN)).items];
-  return (namespace: string) =>
-    restorePods(nodes, { volumes, first, later }, namespace, honorsLabel);
+  return (namespace: string) => restorePods(nodes, { volumes, first, later }, namespace);
 }
 
-async function restorePods(nodes: NodeCluster, backup, namespace, honorsLabel) {
+async function restorePods(nodes: NodeCluster, backup, namespace) {
   await ok(nodes, ['create', 'namespace', namespace]);
   const file = join(nodes.folder, 'restored.json');
   const bound = new Map();
@@ -115,11 +98,8 @@ async function restorePods(nodes: NodeCluster, backup, namespace, honorsLabel) {
   }
   const create = async (objects) => {
     const items = objects
-      .filter(
-        ({ metadata }) => !(honorsLabel && metadata.labels?.['velero.io/exclude-from-backup']),
-      )
       // Kubernetes refuses such a pod, and its ReplicaSet creates another.
-      .filter(({ spec }) => honorsLabel || !spec?.topologySpreadConstraints?.[0].matchLabelKeys)
+      .filter(({ spec }) => !spec?.topologySpreadConstraints?.[0].matchLabelKeys)
       .filter(({ status }) => status?.phase !== 'Succeeded')
       .map((it) => restored(it, namespace, bound));
     writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

@@ -39,8 +39,8 @@ export async function checkRound(stage: Stage): Promise<void> {
 }
 
 /** The archive reaches the previous round, so the status has had time to show that. */
-async function checkBackups({ active, checkedAtMs, releasedUntilMs }: Stage): Promise<void> {
-  await checkVerifications(active, releasedUntilMs);
+async function checkBackups({ active, checkedAtMs }: Stage): Promise<void> {
+  await checkVerifications(active);
   await active.waitFor('the archive is current', (cluster) => {
     const to = Date.parse(cluster.status.recoverable?.at(-1)?.to);
     return holds(cluster, 'Archiving') && to >= checkedAtMs;
@@ -53,7 +53,6 @@ async function checkBackups({ active, checkedAtMs, releasedUntilMs }: Stage): Pr
  */
 export async function checkVerifications(
   site: Pick<Site, 'list' | 'patch'>,
-  releasedUntilMs: number,
   withinMs = PATIENCE_MS,
 ): Promise<void> {
   const request = `rehearsal-${Date.now()}`;
@@ -62,9 +61,6 @@ export async function checkVerifications(
     missing = [];
     for (const { metadata, spec, status } of await site.list('backups')) {
       const result = `${metadata.name}: ${JSON.stringify(status)}`;
-      // Release 0.1.0 cannot replay CREATE FUNCTION, and its verdict stays after the upgrade.
-      const isOfRelease = Date.parse(status?.verification?.at) < releasedUntilMs;
-      if (isOfRelease && result.includes('(error 1418)')) continue;
       const verification = status?.verification;
       if (verification?.outcome === 'Incomplete' && verification.request !== request) {
         if (metadata.deletionTimestamp) continue;

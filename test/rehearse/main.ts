@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { enterOwnNetwork, isInOwnNetwork, LoopbackNetwork } from '../chaos/network.ts';
 import { seededRandom } from '../checker/random.ts';
-import { CURRENT_ROOT, releasedRoot } from '../compatibility/released.ts';
+import { CURRENT_ROOT, LAST_RELEASE, releasedRoot } from '../compatibility/released.ts';
 import { withoutMinio } from '../support/backup/minio.ts';
 import { serverOfSeries } from '../support/mysql/mysql-series.ts';
 import { say } from '../support/sites/site.ts';
@@ -54,7 +54,7 @@ const missing =
   (setting.store === 's3' && withoutMinio);
 if (missing) refuse(`Cannot rehearse seed ${seed}: ${missing}`);
 // The download needs the machine's network.
-const released = setting.kind === 'operator-upgrade' ? await releasedRoot() : null;
+const released = setting.kind === 'operator-upgrade' ? await releasedRoot(LAST_RELEASE) : null;
 if (!isInOwnNetwork() && spawnSync('unshare', ['--net', 'tc', '-V']).status === 0) {
   process.argv.push('--seed', String(seed));
   enterOwnNetwork();

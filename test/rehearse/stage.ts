@@ -40,8 +40,6 @@ export class Stage {
   minio: Minio | null = null;
   /** What is installed: the last release, the current operator with its agents, or only the current code. */
   release: 'last' | 'mixed' | 'current';
-  /** Until when the Jobs of the last release ran. */
-  releasedUntilMs: number;
   /** The in-place restore whose outcome is pending. */
   pendingRestore: string | null = null;
   /** When the data last went back, or its archive moved. Earlier times are not restored. */
@@ -56,7 +54,6 @@ export class Stage {
     this.setting = setting;
     this.network = network;
     this.release = setting.kind === 'operator-upgrade' ? 'last' : 'current';
-    this.releasedUntilMs = this.release === 'last' ? Infinity : 0;
     this.load = new Load(() => this.active, random, setting.seed);
   }
 

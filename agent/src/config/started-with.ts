@@ -23,13 +23,11 @@ export function withStartedSettings(
   };
   const memory = readers === undefined ? {} : { memoryBytes: readers.memoryBytes };
   // The store is mounted when the pod is created, so a later one cannot be used in this pod.
-  const { backup: _newest, online, ...rest } = now;
+  const { backup: _newest, ...rest } = now;
   return {
     ...rest,
     ...(started.backup && { backup: started.backup }),
     ...{ durability, ports, restartRevision },
-    ...(online &&
-      started.online && { online: { ...online, restartRevision: started.online.restartRevision } }),
     mysql: { ...mysql, config },
     ...(now.readers === undefined ? {} : { readers: { ...now.readers, ...memory } }),
   };

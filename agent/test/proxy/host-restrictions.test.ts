@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import { test } from 'node:test';
-import { PeerRefusedError } from '@radondb/agent-client';
 import { admits, NEUTRAL_ADDRESS } from '@radondb/api';
 import { RELAY_PORT } from '@radondb/api/agent-protocol';
 import * as fc from 'fast-check';
@@ -62,15 +61,14 @@ test('a client is relayed only if the proxy matches a host that the client does 
   assert.deepEqual(approach(local, '127.0.0.9', undefined), { ...local, from: '127.0.0.9' });
 });
 
-test('a member that cannot be asked keeps its last answer, and an older agent has no patterns', async (t) => {
+test('a member that cannot be asked keeps its last answer', async (t) => {
   let isDown = false;
   let failed = false;
   const hosts = new HostRestrictions({
     routes: new RouteTable(),
-    members: () => ['new', 'old', 'silent'],
+    members: () => ['new', 'silent'],
     readHosts: async () => ['%', '', 'localhost', '10.244.%', '192.168.%'],
     ask: async (member) => {
-      if (member === 'old') throw new PeerRefusedError(member, 404, { message: '', details: [] });
       failed ||= isDown;
       if (member === 'silent' || isDown) throw new Error('ECONNREFUSED');
       return await hosts.answer('::ffff:10.244.1.5');
@@ -83,8 +81,8 @@ test('a member that cannot be asked keeps its last answer, and an older agent ha
   isDown = true;
   await until('a failed request', () => failed);
   await new Promise(setImmediate);
-  const known = ['new', 'old', 'silent'].map((it) => hosts.patternsOn(it));
-  assert.deepEqual(known, [['10.244.%'], [], undefined]);
+  const known = ['new', 'silent'].map((it) => hosts.patternsOn(it));
+  assert.deepEqual(known, [['10.244.%'], undefined]);
 });
 
 test('a member is asked again when its revision changes, and is polled without one', async (t) => {

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
-import { checkAgents, hasOtherAgent } from '../doctor/check-agents.ts';
+import { checkAgents } from '../doctor/check-agents.ts';
 import { checkClusters } from '../doctor/check-clusters.ts';
 import { checkController } from '../doctor/check-controller.ts';
 import { checkCrds } from '../doctor/check-crds.ts';
@@ -31,9 +31,7 @@ export function doctorCommand(context: Context): Command {
       .option('--operator-namespace <name>', 'namespace of the operator', 'radondb-system')
       .option('-o, --output <format>', 'table or json', parseFormat, 'table'),
   ).action(async (options: Options) => {
-    const findings = await withAccess(context, options, (access) =>
-      examine(context, access, options),
-    );
+    const findings = await withAccess(context, options, (access) => examine(access, options));
     const { terminal } = context;
     const isJson = options.output === 'json';
     terminal.out(isJson ? `${JSON.stringify(findings, null, 2)}\n` : render(findings, terminal));
@@ -41,11 +39,7 @@ export function doctorCommand(context: Context): Command {
   });
 }
 
-async function examine(
-  context: Context,
-  access: KubeAccess,
-  options: Options,
-): Promise<readonly Finding[]> {
+async function examine(access: KubeAccess, options: Options): Promise<readonly Finding[]> {
   const namespace = options.allNamespaces === true ? null : access.namespace;
   const version = await serverVersion(access);
   const crds = await checkCrds(access);
@@ -63,8 +57,6 @@ async function examine(
   if (crds.some(({ level }) => level === 'problem')) return base;
   const clusters = await listClusters(access, namespace);
   const agents = isLocal ? [] : await checkAgents(access, namespace, options.operatorNamespace);
-  const outdated = clusters.filter((it) => access.isLocal || hasOtherAgent(agents, it));
-  const { checkEngines } = await import('../doctor/check-engines.ts');
   return [
     ...base,
     ...(await checkWebhook(access, isLocal)),
@@ -72,7 +64,6 @@ async function examine(
     ...(isLocal ? [] : await checkRights(access)),
     ...agents,
     ...(await checkClusters(access, clusters)),
-    ...(await checkEngines(context, options, outdated)),
   ];
 }
 

@@ -1,14 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import {
-  CLUSTER_LABEL,
-  clusterLabels,
-  configMapName,
-  internalSecretName,
-  PASSWORDS_ANNOTATION,
-  possibleMembers,
-} from '@radondb/api';
+import { CLUSTER_LABEL, clusterLabels, internalSecretName, possibleMembers } from '@radondb/api';
 import { isNotFound, type Resource, unless } from '@radondb/kube';
-import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
+import { PODS, SECRETS } from '@radondb/kube/resources';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
@@ -69,12 +62,6 @@ async function writeSecret(access: KubeAccess, cluster: string): Promise<void> {
   if (found.metadata.labels?.[CLUSTER_LABEL] !== cluster)
     throw new NotDoneError(
       `Secret ${name} lacks the labels of the cluster, so it was not changed. Restore its labels, or delete it.`,
-    );
-  // The agents of an earlier operator need the passwords that would be overwritten.
-  const config = await find(CONFIG_MAPS, configMapName(cluster));
-  if (config?.metadata.annotations?.[PASSWORDS_ANNOTATION] === undefined)
-    throw new NotDoneError(
-      `${cluster} has not been reconciled by an operator that can reset passwords, so nothing was changed. Upgrade the operator, and resume the cluster if it is paused.`,
     );
   await client.patch(SECRETS, { namespace, name }, { type: 'merge', value: { data } }, call);
 }

@@ -1,11 +1,5 @@
 /** Do members run the agent that the operator would install today? Its upgrade restarts nobody (ADR 50), so somebody has to ask for it. */
-import {
-  CLUSTER_LABEL,
-  isInDefaultRegistry,
-  type MysqlCluster,
-  recordOf,
-  textOf,
-} from '@radondb/api';
+import { CLUSTER_LABEL, isInDefaultRegistry, recordOf, textOf } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -58,12 +52,6 @@ export function judgeAgents(
         : `at a convenient time: ${restart}`,
     );
   });
-}
-
-export function hasOtherAgent(findings: readonly Finding[], { metadata }: MysqlCluster): boolean {
-  return findings.some(({ message }) =>
-    message.includes(` ${metadata.namespace}/${metadata.name} `),
-  );
 }
 
 function clusterOf({ metadata }: KubeObject): string {

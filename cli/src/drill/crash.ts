@@ -1,5 +1,4 @@
 /** Crashes the primary through its agent, because even a forced deletion of a pod sends SIGTERM first. */
-import { MemberError } from '@radondb/agent-client';
 import { agentOf, withAgent } from '../kube/agent.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { Call } from '../restore/follow.ts';
@@ -16,20 +15,9 @@ export async function crashPrimary(call: Call, { name, id }: Plan): Promise<Outc
     return target && epoch ? { target, epoch } : 'There is no primary.';
   });
   // The request is not repeated, because that could crash a second primary.
-  const isKilled = await withAgent(access, target, async (members, address) => {
-    try {
-      await members.crash(address, { drillId: id }, { ...access.call, timeoutMs: waitMs });
-      return true;
-    } catch (error) {
-      if (error instanceof MemberError && error.code === 'NOT_FOUND') return false;
-      throw error;
-    }
-  });
-  if (!isKilled)
-    return {
-      result: 'skipped',
-      message: 'This step needs version 0.4.0 or later of the operator.',
-    };
+  await withAgent(access, target, (members, address) =>
+    members.crash(address, { drillId: id }, { ...access.call, timeoutMs: waitMs }),
+  );
   return await until<Outcome>(call, async () => {
     const { status } = await getCluster(access, name);
     if (!status?.primary || (status.epoch ?? 0) <= epoch)

@@ -97,11 +97,7 @@ export class Drill {
 
   async #create(): Promise<string> {
     const { call, plan } = this.#setup;
-    await createScratch(call.access, plan, plan).catch(async (error: unknown) => {
-      // A `radondb up` before 0.4.0 rejects the variable that allows the crash. That step is skipped.
-      if (!messageOf(error).includes('spec.pod.env: needs containers')) throw error;
-      await createScratch(call.access, plan, { ...plan, spec: { ...plan.spec, pod: {} } });
-    });
+    await createScratch(call.access, plan, plan);
     this.folder = plan.spec.backup && storePathOf(plan.spec.backup.store);
     if (this.folder) call.terminal.err(`Backups go to ${this.folder}/ in the store.\n`);
     const cluster = await untilReady(call, plan.name);

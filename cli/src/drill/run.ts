@@ -21,7 +21,7 @@ import { type Plan, planDrill } from './spec.ts';
 
 /** A short `--timeout` must not cut the cleanup short. */
 const MIN_CLEANUP_MS = 300_000;
-const EXPIRES = `an operator of 0.5.0 or later deletes it ${SCRATCH_LIFETIME}`;
+const EXPIRES = `the operator deletes it ${SCRATCH_LIFETIME}`;
 
 export interface DrillOptions extends KubeOptions {
   readonly file: string;

@@ -26,8 +26,6 @@ import { until } from './wait.ts';
 
 const ANSWER_MS = 180_000;
 const LOGIN = '/etc/radondb/login';
-/** The exit code of `worker.mjs` for a program that it does not have. */
-const UNKNOWN_WORKER = 64;
 
 export const EXCEEDED_QUOTA = 'exceeded quota';
 export const WRITER_RESOURCES = {
@@ -74,8 +72,6 @@ export async function startWriter(
       throw new NotDoneError(`The pod ${name} exists and does not belong to this drill`);
     const { phase, message, containerStatuses } = (pod['status'] ?? {}) as V1PodStatus;
     const end = containerStatuses?.find((it) => it.name === 'writer')?.state?.terminated;
-    if (end?.exitCode === UNKNOWN_WORKER)
-      throw new NotDoneError('The operator is too old for a drill: upgrade it');
     if (phase === 'Failed' || phase === 'Succeeded') {
       if (isNew) throw new NotDoneError(`The pod ${name} has ended: ${end?.message ?? message}`);
       await client.delete(PODS, pod.metadata, access.call);

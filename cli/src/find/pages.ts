@@ -1,6 +1,5 @@
 /** Searches a large archive in several requests, each of which continues further back in time. */
 
-import { MemberError } from '@radondb/agent-client';
 import { formatTimeUs } from '@radondb/api';
 import {
   type FindAnswer,
@@ -9,7 +8,6 @@ import {
   type FoundStatement,
   foundKey,
 } from '@radondb/api/agent-protocol';
-import { NotDoneError } from '../exit-codes.ts';
 
 export type Query = Omit<FindRequest, 'source'>;
 
@@ -29,10 +27,7 @@ export async function searchInPages(
   let { limit } = query;
   for (let searchMs = SEARCH_MS.first; ; searchMs = Math.min(2 * searchMs, SEARCH_MS.most)) {
     const rest = { ...query, limit, searchMs, ...(all?.resumeUs && { untilUs: all.resumeUs }) };
-    const page = await ask(rest, all?.timeline).catch((error: unknown) => {
-      throw query.table !== undefined && lacksMatch(error) ? tooOld() : error;
-    });
-    if (query.table !== undefined && page.changes === undefined) throw tooOld();
+    const page = await ask(rest, all?.timeline);
     all = all === undefined ? page : joined(all, page, query.limit);
     const { resumeUs, ...answer } = all;
     if (resumeUs === undefined || answer.isLimited) return answer;
@@ -45,18 +40,6 @@ export async function searchInPages(
 /** No later page can displace or repeat these matches. */
 function countAfter({ changes, statements }: FindAnswer, resumeUs: number): number {
   return (changes ?? statements).filter(({ time }) => time > formatTimeUs(resumeUs)).length;
-}
-
-/** An agent of 0.1.0 refuses a request without `match`. */
-function lacksMatch(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof MemberError && cause.details.some((it) => it.startsWith('match:'));
-}
-
-function tooOld(): NotDoneError {
-  return new NotDoneError(
-    "Cannot search by table: the member's agent is from an earlier release. Restart the cluster to update its agents, or use --match",
-  );
 }
 
 function joined(later: FindAnswer, earlier: FindAnswer, limit: number): FindAnswer {

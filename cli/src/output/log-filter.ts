@@ -15,7 +15,7 @@ export function isFiltered({ type, since }: LogFilter): boolean {
   return type !== undefined || since !== undefined;
 }
 
-/** A line without a type is the agent's: it is from an older agent, or not JSON. */
+/** A line that has no type, or is not JSON, is the agent's. */
 export function matches({ line, timeMs }: LogEntry, { type, since = 0 }: LogFilter): boolean {
   return timeMs >= since && (type === undefined || type === (line?.type ?? 'agent'));
 }

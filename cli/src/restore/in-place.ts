@@ -7,10 +7,9 @@ import { RESTORES } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { mergePatch } from '../kube/field-manager.ts';
+import { FIELD_MANAGER, mergePatch } from '../kube/field-manager.ts';
 import { listAll } from '../kube/list-all.ts';
 import { forHere } from './advice.ts';
-import { createRestoring } from './create.ts';
 import { type Call, follow } from './follow.ts';
 
 export async function restoreInPlace(
@@ -24,12 +23,11 @@ export async function restoreInPlace(
   if (clusterId === undefined) throw new NotDoneError(`${cluster} has not been started yet`);
   const name = `${cluster}-${timeInName(new Date())}`;
   const spec = { clusterRef: { name: cluster }, clusterId, ...wanted };
-  await createRestoring(call.access, RESTORES, {
-    apiVersion: API_VERSION,
-    kind: RESTORE_KIND,
-    metadata: { name, namespace },
-    spec,
-  });
+  await call.access.client.create(
+    RESTORES,
+    { apiVersion: API_VERSION, kind: RESTORE_KIND, metadata: { name, namespace }, spec },
+    { ...call.access.call, fieldManager: FIELD_MANAGER },
+  );
   const next = (option: string): string => `${command} restore ${cluster} ${option}${place}`;
   return [
     await untilSettled(call, name),

@@ -9,9 +9,9 @@ import { NotDoneError } from '../exit-codes.ts';
 import { getIfExists } from '../kube/agent.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
+import { FIELD_MANAGER } from '../kube/field-manager.ts';
 import { forHere } from './advice.ts';
 import { type Copy, copyOf, type NewCluster } from './copy-spec.ts';
-import { createRestoring } from './create.ts';
 import { type Call, follow } from './follow.ts';
 import type { Source } from './source.ts';
 
@@ -57,10 +57,11 @@ export async function createCluster(
       `The volume claim ${claim} is left from an earlier cluster, and its data is never replaced: choose another name, or delete the claims of ${name}`,
     );
   const object = { apiVersion: API_VERSION, kind: MYSQL_CLUSTER_KIND, spec };
-  return await createRestoring(access, MYSQL_CLUSTERS, {
-    ...object,
-    metadata: { ...metadata, namespace: access.namespace },
-  });
+  return await access.client.create(
+    MYSQL_CLUSTERS,
+    { ...object, metadata: { ...metadata, namespace: access.namespace } },
+    { ...access.call, fieldManager: FIELD_MANAGER },
+  );
 }
 
 /** @throws NotDoneError that ends with `advice` */

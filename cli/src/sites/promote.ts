@@ -41,17 +41,9 @@ export async function promoteSite(site: Site, request: Request): Promise<readonl
   const term = isPending ? asked : highest + 1;
   await patchSites(site, { ...NO_REQUESTS, active: self, term, force: { term } });
   const cluster = await awaitSite(site, { ...request, isDone: (it) => acceptsWrites(it, term) });
-  const loss = cluster.status?.sites?.loss;
-  const isUnreported =
-    cluster.spec.backup !== undefined && loss !== undefined && loss.archive === undefined;
   return [
     `${self} is the active site (term ${term}) and accepts writes`,
     ...lossLines(cluster.status?.sites),
-    ...(isUnreported
-      ? [
-          'archived but not applied: unknown, because the agents or the operator are too old to report it',
-        ]
-      : []),
     `In spec.sites of both sites, set active: ${self}, term: ${term} and force: {term: ${term}}. Without GitOps, run site switch --to ${self} when ${peer.name} is reachable again.`,
   ];
 }

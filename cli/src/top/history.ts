@@ -5,7 +5,6 @@ import type { HistoryReport, ReportOptions } from '@radondb/api/history';
 import type { Backup } from '@radondb/api/v1';
 import { isForbidden } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
-import { codeOf } from '@radondb/runtime';
 import { NotDoneError } from '../exit-codes.ts';
 import { agentOf, withAgent } from '../kube/agent.ts';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -22,12 +21,9 @@ export async function historyAccess(
   return async (member, work) => {
     const target = targets[names.indexOf(member)] ?? null;
     if (target === null) throw new Error('its pod is not running');
-    const reading = withAgent(access, target, (members, way) =>
+    return await withAgent(access, target, (members, way) =>
       work((request) => members.history(way, request, AGENT_CALL)),
     );
-    return await reading.catch((error: Error) => {
-      throw codeOf(error.cause) === 'NOT_FOUND' ? error.cause : error;
-    });
   };
 }
 

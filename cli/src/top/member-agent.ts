@@ -1,9 +1,4 @@
-import {
-  type MemberCallOptions,
-  type MemberClient,
-  MemberError,
-  type MemberTarget,
-} from '@radondb/agent-client';
+import type { MemberCallOptions, MemberClient, MemberTarget } from '@radondb/agent-client';
 import type { MysqlCluster } from '@radondb/api';
 import { NotFoundError } from '@radondb/runtime/command';
 import { NotDoneError } from '../exit-codes.ts';
@@ -23,23 +18,15 @@ export function requireMember({ metadata, status }: MysqlCluster, member: string
     );
 }
 
-/** Calls the agent of a member that the user has named, and explains a wrong name or an old agent. */
+/** Calls the agent of a member that the user has named, and explains a wrong name. */
 export async function withMemberAgent<T>(
   access: KubeAccess,
   cluster: MysqlCluster,
   member: string,
   work: (members: MemberClient, target: MemberTarget) => Promise<T>,
 ): Promise<T> {
-  const { name } = cluster.metadata;
   requireMember(cluster, member);
   const target = await agentOf(access, cluster, member);
   if (target === null) throw new NotDoneError(`The pod ${member} is not running`);
-  return await withAgent(access, target, (members, way) =>
-    work(members, way).catch((error: unknown) => {
-      if (!(error instanceof MemberError) || error.code !== 'NOT_FOUND') throw error;
-      throw new NotDoneError(
-        `The agent of ${member} is too old to list or close sessions. To update it, run: ${access.command} restart ${name}${access.place}`,
-      );
-    }),
-  );
+  return await withAgent(access, target, work);
 }

@@ -55,15 +55,6 @@ function purposeOf(flags: UndoFlags, { gtids, sinceUs, untilUs, options = {} }: 
   return options.skipConflicts ? `${merge}, except in the rows that still have a conflict` : merge;
 }
 
-/** An agent of 0.4.0 gives no advice, and does not say which columns have conflicts. */
-export function guessRetry(flags: UndoFlags, { tables }: UndoResult): UndoRetry | undefined {
-  const conflicting = tables.filter((it) => it.conflicts > 0 && it.conflictColumns === undefined);
-  if (conflicting.length === 0) return undefined;
-  if (!flags.merge && conflicting.some((it) => it.updated + it.inserted > 0))
-    return { options: { merge: true } };
-  return flags.skipConflicts ? undefined : { options: { skipConflicts: true } };
-}
-
 /** All tables share one command, because each command restores the whole backup. */
 export function restoreAdvice(
   { command, name, place }: Subject,

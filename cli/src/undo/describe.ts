@@ -4,7 +4,6 @@ import { printable } from '@radondb/mysql/sql';
 import { count } from '@radondb/runtime';
 import { renderTable } from '../output/table.ts';
 import {
-  guessRetry,
   nameOf,
   restoreAdvice,
   retryAdvice,
@@ -136,11 +135,7 @@ export function describeOutcome(subject: Subject, flags: UndoFlags, result: Undo
       ...created,
       ...cascades,
     ],
-    conflict: [
-      refusal,
-      ...retryAdvice(subject, flags, retry ?? guessRetry(flags, result)),
-      ...sideTablesAdvice(subject, flags),
-    ],
+    conflict: [refusal, ...retryAdvice(subject, flags, retry), ...sideTablesAdvice(subject, flags)],
     // Ignoring a cascade can leave rows lost, so it is not the first choice.
     refused: [
       refusal,
@@ -170,7 +165,7 @@ function cascadeNote(subject: Subject, flags: UndoFlags, result: UndoResult): st
 function partialNote(subject: Subject, flags: UndoFlags, { partlyUndone }: UndoResult): string[] {
   if (!partlyUndone) return [];
   return [
-    `The earlier undo of ${count(partlyUndone, 'transaction')} was partial: it skipped rows with conflicts, and the agent of 0.4.0 cannot record which.`,
+    `The earlier undo of ${count(partlyUndone, 'transaction')} was partial: it skipped rows with conflicts, and release 0.4.0 did not record which.`,
     'They are in the tables TABLE_skipped_before_N and TABLE_skipped_after_N, which it created beside each affected table.',
     ...sideTablesAdvice(subject, flags),
   ];

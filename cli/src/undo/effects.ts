@@ -25,11 +25,10 @@ export function describeEffects(subject: Subject, flags: UndoFlags, result: Undo
   return isPlan ? [...lines, ...narrowerCommands(subject, flags, tables, outside)] : lines;
 }
 
-/** An agent of 0.4.0 counts only the row changes, of which one row can have several. */
 function effectsOn(table: UndoTable, isPlan: boolean): string[] {
-  const { inserted, updated, deleted, updatedColumns = [], effects } = table;
-  const { deletes = inserted, updates = updated, inserts = deleted } = effects ?? {};
-  const columns = (effects?.columns ?? updatedColumns).join(', ') || 'values';
+  if (table.effects === undefined) return [];
+  const { deletes, updates, inserts } = table.effects;
+  const columns = table.effects.columns.join(', ') || 'values';
   const verbs: [amount: number, now: string, past: string][] = [
     [deletes, 'deletes', 'deleted'],
     [updates, `sets back ${columns} in`, `set back ${columns} in`],
@@ -38,8 +37,7 @@ function effectsOn(table: UndoTable, isPlan: boolean): string[] {
   return verbs
     .filter(([amount]) => amount > 0)
     .map(
-      ([amount, now, past]) =>
-        `${isPlan ? now : past} ${effects ? '' : 'up to '}${count(amount, 'row')} of ${nameOf(table)}`,
+      ([amount, now, past]) => `${isPlan ? now : past} ${count(amount, 'row')} of ${nameOf(table)}`,
     );
 }
 

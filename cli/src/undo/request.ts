@@ -1,11 +1,6 @@
 /** Turns the options of `radondb undo` into a request, and back into a command line. Pure. */
 import { formatTimeUs } from '@radondb/api';
-import type {
-  UndoKind,
-  UndoOptions,
-  UndoRequest,
-  UndoSelection,
-} from '@radondb/api/agent-protocol';
+import type { UndoKind, UndoOptions, UndoRequest } from '@radondb/api/agent-protocol';
 import { GTID_PATTERN } from '@radondb/api/v1';
 import { parseName } from '@radondb/transfer/names';
 import { quote } from '../context.ts';
@@ -35,9 +30,9 @@ export function singleOf({ gtid = '', table, since, kind }: UndoFlags): string |
     : null;
 }
 
-/** It has the form that the oldest agents accept which understand all of it. @throws UsageError */
+/** @throws UsageError */
 export function wantedOf(flags: UndoFlags): Wanted {
-  const { gtid, table, kind, onlySelected } = flags;
+  const { gtid, table, column, kind, onlySelected } = flags;
   const { merge, autoColumn, skipConflicts, ignoreCascades } = flags;
   const period = periodOf(flags);
   if (gtid === undefined && (table === undefined || period === undefined))
@@ -53,7 +48,8 @@ export function wantedOf(flags: UndoFlags): Wanted {
   if (single !== null && Object.keys(options).length === 0) return { gtid: single };
   const selection = {
     ...(gtid !== undefined && { gtids: gtid }),
-    ...namesOf(flags),
+    ...(table && { table: table.map(tableOf) }),
+    ...(column && { column }),
     ...(kind && { kinds: kind }),
     ...(onlySelected && { onlySelected }),
     ...(period && { period }),
@@ -74,14 +70,6 @@ function requireCompanions({
   if (column && kind?.includes('update') === false)
     throw new UsageError('--column selects updates, so --kind must include update');
   if (autoColumn && !merge) throw new UsageError('--auto-column requires --merge');
-}
-
-/** An agent of 0.4.0 accepts one table and one column, and rejects lists. */
-function namesOf({ table = [], column, kind, onlySelected }: UndoFlags): UndoSelection {
-  const tables = table.map(tableOf);
-  if (tables.length > 1 || (column ?? []).length > 1 || kind || onlySelected)
-    return { table: tables, ...(column && { column }) };
-  return { ...(tables[0] && { table: tables[0] }), ...(column && { column: String(column[0]) }) };
 }
 
 export function tableOf(text: string): { schema: string; name: string } {

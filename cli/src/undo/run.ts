@@ -100,11 +100,6 @@ async function askPrimary(
   const request = { id: randomUUID(), ...wanted, mode, ...(source && { source }) };
   const explain = (error: unknown): never => {
     const code = error instanceof MemberError ? error.code : null;
-    // An agent of 0.3.0 rejects a request without `gtid`, and one of 0.4.0 a list of tables.
-    if (code === 'NOT_FOUND' || (code === 'PROTOCOL' && wanted.gtid === undefined))
-      throw new NotDoneError(
-        `The agent of ${primary} is too old for this undo, so nothing was changed. To update it, run:\n  ${command} restart ${name}${place}`,
-      );
     if (code === 'NOT_PRIMARY')
       throw new NotDoneError(
         `${primary} is no longer the primary. Run the command again:\n${again}`,

@@ -1,6 +1,5 @@
 /** `radondb upgrade check`: the precheck that the operator runs before an upgrade. */
 
-import { MemberError } from '@radondb/agent-client';
 import { checkConfig, isNewerSeries, type MysqlCluster, seriesOf } from '@radondb/api';
 import type { UpgradeCheck, UpgradeFinding } from '@radondb/api/agent-protocol';
 import { escapeControls } from '@radondb/api/logs';
@@ -63,12 +62,7 @@ async function ask(
     const call = { ...access.call, timeoutMs: ANSWER_MS };
     for (let fresh = true, saidMs = 0; ; fresh = false) {
       // The agent waits for a second before it says that the check is still running.
-      const { check } = await members.upgradeCheck(way, { to, fresh }, call).catch((error) => {
-        if (!(error instanceof MemberError) || error.code !== 'NOT_FOUND') throw error;
-        throw new NotDoneError(
-          `The agent of ${member} is too old for this check. To update it, run ${access.command} restart ${name}${access.place}`,
-        );
-      });
+      const { check } = await members.upgradeCheck(way, { to, fresh }, call);
       if (check !== null) return check;
       const passedMs = performance.now() - beganMs;
       const seconds = Math.round(passedMs / 1_000);

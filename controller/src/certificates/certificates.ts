@@ -41,8 +41,6 @@ export const STATE_KEYS = Object.freeze({
   promoteAt: 'next.after',
   /** Part of the pods' revision. It never changes, so that certificates restart nothing. */
   podRevision: 'pod-revision',
-  /** Pods from before the last change whose agents may be unable to reload certificates. */
-  earlierPods: 'earlier-pods',
 });
 
 export interface Cluster extends ClusterNames {
@@ -92,8 +90,6 @@ export function planCertificates(
 interface RenewalOptions {
   /** Further keys of the authority's Secret. An empty text removes a key. */
   readonly changes?: SecretTexts;
-  /** The UIDs of the pods whose agents are not known to reload certificates. */
-  readonly pods?: readonly string[];
   readonly signal?: AbortSignal;
 }
 
@@ -148,21 +144,14 @@ async function renew(
     into[`${file}.crt`] = certificate;
   }
   const files = withoutEmpty({ ...leaves, ...sharedFiles(authority) });
-  const before = certificatesDigest(secrets.members);
-  authority[STATE_KEYS.podRevision] ??= before;
-  if (certificatesDigest(files) !== before)
-    authority[STATE_KEYS.earlierPods] = more.pods?.join(' ') ?? '';
+  authority[STATE_KEYS.podRevision] ??= certificatesDigest(secrets.members);
   return {
     authority: withoutEmpty(authority),
     members: { ...files, [TLS_FILES.revision]: contentDigest(files) },
   };
 }
 
-/**
- * A digest of what an agent without certificate reloading reads at startup: the trusted CAs and the
- * first member's certificate. One certificate is enough because all are renewed together, and
- * adding a member must not change the digest.
- */
+/** The value of `STATE_KEYS.podRevision` where none is stored yet. Existing pods depend on it. */
 export function certificatesDigest(members: SecretTexts): string {
   const [first] = Object.keys(members)
     .filter((file) => file.endsWith('-0.crt'))

@@ -54,7 +54,7 @@ const AUTOMATIC_OVERLAP_MS = 30 * 24 * 3_600_000;
 
 export function decideCertificates(state: CertificateState): CertificateDecision {
   const authority = authorityStep(state);
-  // All are renewed together, so that agents that cannot reload them restart only once.
+  // All are renewed together, so that the members reload them only once.
   const isRenewal = state.leaves.some(
     ({ leaf, facts }) => facts !== null && isDue(leaf, facts, state.nowMs),
   );

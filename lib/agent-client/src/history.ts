@@ -17,7 +17,7 @@ import {
   withPeriodBefore,
 } from '@radondb/api/history';
 import type { Backup } from '@radondb/api/v1';
-import { codeOf, messageOf } from '@radondb/runtime';
+import { messageOf } from '@radondb/runtime';
 import { decodeHistory } from './history-format.ts';
 
 /** No file is nearly this large, unless it is damaged. */
@@ -75,11 +75,7 @@ export async function readHistory(
         }
     });
   } catch (error) {
-    const why =
-      codeOf(error) === 'NOT_FOUND'
-        ? 'its agent is too old to record one, and is updated when the cluster is restarted'
-        : messageOf(error);
-    const warning = `Cannot read the history of ${member}: ${why}`;
+    const warning = `Cannot read the history of ${member}: ${messageOf(error)}`;
     return { member, entries: [], isRead: false, warnings: [warning] };
   }
   const decoded = await Promise.all([...files].map(([name, content]) => decode(name, content)));

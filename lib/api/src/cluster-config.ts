@@ -15,7 +15,7 @@ import { type ConfigValue, configSchema, MYSQL_VERSIONS } from './v1/values.ts';
 /** All members use the same ports, because each pod has its own address. */
 export const MEMBER_PORTS = Object.freeze({
   mysql: 3306,
-  /** Only agents before 0.2.0 use it; see `ADMIN_PORT`. A change would restart every cluster. */
+  /** Unused; see `ADMIN_PORT`. It is part of the revision, so a change would restart every cluster. */
   admin: 33062,
   primaryProxy: 6446,
   replicasProxy: 6447,
@@ -135,10 +135,7 @@ export interface ClusterConfig extends Omit<HaSettings, 'maxLagMs'> {
    * Identifies the settings that need no restart. The agent reports the value that it has applied.
    */
   readonly dynamicRevision: string;
-  /**
-   * The same two revisions for an agent that applies all of `DYNAMIC_VARIABLES`. Those above count
-   * only the variables that the agents of 0.4.0 apply, so that such an agent reports the truth.
-   */
+  /** The same two revisions, where agents of 0.6.0 read them. A parsed file does not have it. */
   readonly online?: { readonly restartRevision: string; readonly dynamicRevision: string };
   readonly mysql: {
     readonly version: '9.7' | '8.4';
@@ -239,7 +236,13 @@ const clusterConfigSchema = Type.Object({
 });
 
 /** @throws ClusterConfigError listing everything that is wrong. */
-export const parseClusterConfig: (value: unknown) => ClusterConfig = makeParser(
+export function parseClusterConfig(value: unknown): ClusterConfig {
+  // In a file of 0.5.0 or 0.6.0, only the revisions in `online` cover all dynamic variables.
+  const { online, ...config } = parseFile(value);
+  return { ...config, ...online };
+}
+
+const parseFile: (value: unknown) => ClusterConfig = makeParser(
   clusterConfigSchema,
   (problems) => new ClusterConfigError(problems),
 );

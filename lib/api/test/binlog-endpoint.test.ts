@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { CAPABILITIES } from '../src/agent-protocol.ts';
 import { needsAttention } from '../src/condition-types.ts';
 import { computeStatus } from '../src/status.ts';
 import { validateMysqlCluster, validateMysqlClusterUpdate } from '../src/validate/mysql-cluster.ts';
@@ -74,7 +73,7 @@ suite('status', () => {
   function statusOf(binlogEndpoint, { spec = ON, primary = {}, replica = {}, ...input } = {}) {
     const member = (name, changes) => [
       name,
-      changes && aMemberReport({ member: name, capabilities: CAPABILITIES, ...changes }),
+      changes && aMemberReport({ member: name, ...changes }),
     ];
     const asPrimary = {
       role: 'primary',
@@ -135,9 +134,6 @@ suite('status', () => {
     const failed = statusOf({ listening: false, error: 'port 6449 is in use', consumers: [] });
     assert.equal(failed.state, 'False NotListening!');
     assert.match(failed.message, /of demo-0 is not listening: port 6449 is in use/);
-    const older = statusOf(LISTENING, { replica: { capabilities: [] } });
-    assert.equal(older.state, 'False AgentTooOld!');
-    assert.match(older.message, /older agent: demo-1\./);
     assert.equal(statusOf(undefined, { isMigrating: true }).state, 'False Migrating');
     const site = { role: 'standby', loss: null, diverged: null };
     assert.equal(

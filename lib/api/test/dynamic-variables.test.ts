@@ -2,12 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { suite, test } from 'node:test';
 import { DEFAULT_MYSQL_CLUSTER_SPEC } from '../src/defaults/mysql-cluster.ts';
-import {
-  DYNAMIC_VARIABLES,
-  settingLiteral,
-  splitConfig,
-  splitConfigAsOldAgent,
-} from '../src/my-cnf/dynamic-variables.ts';
+import { DYNAMIC_VARIABLES, settingLiteral, splitConfig } from '../src/my-cnf/dynamic-variables.ts';
 import { unsafeValue } from '../src/my-cnf/forbidden-values.ts';
 import { whyForbidden } from '../src/my-cnf/forbidden-variables.ts';
 import { KNOWN_VARIABLES } from '../src/my-cnf/known-variables.ts';
@@ -42,13 +37,8 @@ suite('settings that need no restart', () => {
 
   test('stay as they were released, because a change would restart running pods', () => {
     const all = Object.fromEntries([...KNOWN_VARIABLES.keys()].map((name) => [name, 1]));
-    const digests = [splitConfigAsOldAgent, splitConfig].map((split) =>
-      createHash('sha256')
-        .update(Object.keys(split(all).dynamic).join())
-        .digest('hex')
-        .slice(0, 12),
-    );
-    assert.deepEqual(digests, ['399e22a3e39f', 'd6dfb5a398be']);
+    const names = Object.keys(splitConfig(all).dynamic).join();
+    assert.equal(createHash('sha256').update(names).digest('hex').slice(0, 12), 'd6dfb5a398be');
   });
 
   test('include the memory limits of connections, and names with the prefix loose', () => {
@@ -57,19 +47,17 @@ suite('settings that need no restart', () => {
       dynamic: { connection_memory_limit: '64M', long_query_time: 1 },
       restart: { back_log: 9 },
     });
-    assert.deepEqual(splitConfigAsOldAgent(config), { dynamic: {}, restart: config });
   });
 
-  test('are recognized by old agents in any spelling and order, but not with a prefix', () => {
-    const split = splitConfigAsOldAgent({
+  test('are recognized in any spelling and order', () => {
+    const split = splitConfig({
       'wait-timeout': 30,
       Max_Connections: 5,
       table_open_cache: 9,
-      loose_long_query_time: 1,
     });
     assert.deepEqual(split.dynamic, { max_connections: 5, wait_timeout: 30 });
     assert.deepEqual(Object.keys(split.dynamic), ['max_connections', 'wait_timeout']);
-    assert.deepEqual(split.restart, { table_open_cache: 9, loose_long_query_time: 1 });
+    assert.deepEqual(split.restart, { table_open_cache: 9 });
   });
 
   for (const [name, value, kind, text] of [

@@ -9,7 +9,7 @@ const EMPTIED = {
   type: 'TablesEmptied',
   status: 'True',
   reason: 'NonInnodbTables',
-  message: `${LOST} Applications lose them too if it becomes the primary. While a member that has the rows is the primary, run ALTER TABLE ... ENGINE=InnoDB, then rebuild this member.`,
+  message: LOST,
 };
 const DISABLED = {
   type: 'TablesNotInnodb',
@@ -33,7 +33,7 @@ function messageOf(type, ...members) {
 
 const emptied = { findings: [EMPTIED] };
 
-test('emptied tables are named once, without the advice of older agents to alter them', () => {
+test('emptied tables are named once, with the advice not to alter them', () => {
   const message = messageOf('TablesEmptied', {}, emptied, emptied);
   assert.ok(message.startsWith(`demo-1, demo-2: ${LOST} The rows may exist only on demo-0.`));
   assert.match(message, /Do not run ALTER TABLE or rebuild a member.*table-engines\.md/);

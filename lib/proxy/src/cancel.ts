@@ -95,8 +95,7 @@ function locate(
 }
 
 /**
- * Tells readers from writers, and adds a session whose IDs no proxy has recorded. It uses only
- * requests that earlier agents understand, because the proxy is upgraded before them.
+ * Tells readers from writers, and adds a session whose IDs no proxy has recorded.
  * @param known IDs that exist. If the server does not show them, it could hide a holder too.
  */
 async function allHolders(

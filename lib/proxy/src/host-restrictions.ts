@@ -6,7 +6,6 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { PeerRefusedError } from '@radondb/agent-client';
 import { admits, admitsAll, plainAddress } from '@radondb/api';
 import type { HostPatternsAnswer } from '@radondb/api/agent-protocol';
 import { tick } from '@radondb/runtime';
@@ -123,8 +122,7 @@ export class HostRestrictions implements HostSource {
     const revision = this.#parts.revisionOf?.(member);
     const patterns = await this.#parts.ask(member).then(
       (answer) => answer.patterns,
-      // An older agent has no relay either. A MysqlUser reports that in a condition.
-      (error: unknown) => (error instanceof PeerRefusedError && error.status === 404 ? [] : null),
+      () => null,
     );
     this.#asking.delete(member);
     if (patterns === null) return;

@@ -1,5 +1,5 @@
 /** The page that says which MySQL settings are applied without a restart. */
-import { DYNAMIC_VARIABLES, RESTART_VARIABLES, splitConfigAsOldAgent } from '@radondb/api/my-cnf';
+import { DYNAMIC_VARIABLES, RESTART_VARIABLES } from '@radondb/api/my-cnf';
 
 const list = (names: readonly string[]): string =>
   names
@@ -8,25 +8,16 @@ const list = (names: readonly string[]): string =>
     .join(', ');
 
 export function renderSettingsReference(): string {
-  const { dynamic, restart } = splitConfigAsOldAgent(
-    Object.fromEntries([...DYNAMIC_VARIABLES].map((name) => [name, ''])),
-  );
   return `<!-- Generated from lib/api/src/my-cnf by npm run generate. -->
 
 # MySQL settings
 
-A change of [\`spec.mysql.config\`](../guides/configure.md) is applied online if the setting is in one of the next two lists.
+A change of [\`spec.mysql.config\`](../guides/configure.md) is applied online if the setting is in the next list.
 Any other change causes a rolling restart.
 
 ## Applied online
 
-${list(Object.keys(dynamic))}
-
-## Applied online by current agents
-
-A member with an [older agent](../upgrade-notes.md) needs a restart for these.
-
-${list(Object.keys(restart))}
+${list([...DYNAMIC_VARIABLES])}
 
 ## Applied with a restart
 

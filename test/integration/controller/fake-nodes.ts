@@ -18,7 +18,11 @@ import {
   parseSwitchoverRequest,
   ROLE_LABEL,
 } from '@radondb/api';
-import { parseMembersRequest, parseRebuildRequest } from '@radondb/api/agent-protocol';
+import {
+  CAPABILITIES,
+  parseMembersRequest,
+  parseRebuildRequest,
+} from '@radondb/api/agent-protocol';
 import { parseFenceRequest } from '../../../lib/api/src/agent-protocol/fence.ts';
 import type { ControlPlane } from '../../support/kube/control-plane.ts';
 import { apiCall, type Json } from './api-call.ts';
@@ -52,9 +56,9 @@ export class FakeNodes {
   readonly happened: string[] = [];
   /** What the primary's agent does with `POST /v1/accounts`; without it nobody answers that. */
   accounts: ((request: AccountsRequest) => Promise<AccountsAnswer>) | null = null;
-  /** The answer to `GET /v1/accounts/marked`. Without it, accounts are not swept. */
-  marked: (() => Promise<object>) | null = null;
-  /** What an agent does with `POST /v1/undo`. Without it, the agent is of an earlier release. */
+  /** The answer to `GET /v1/accounts/marked`. */
+  marked = async (): Promise<object> => ({ accounts: [], claims: [], isLowerCase: false });
+  /** What an agent does with `POST /v1/undo`. */
   undo: ((request: Json) => Promise<object>) | null = null;
   readonly #plane: ControlPlane;
   readonly #namespace: string;
@@ -64,6 +68,8 @@ export class FakeNodes {
   readonly #addresses = new Map<string, string>();
   /** Name of the cluster → how many members its StatefulSet asks for. */
   readonly #sizes = new Map<string, number>();
+  /** Name of the cluster → the revision of its certificates, which every agent loads at once. */
+  readonly #tlsRevisions = new Map<string, string>();
   readonly #network = 83 + (instances++ % 100);
   #running: Promise<void> = Promise.resolve();
 
@@ -97,6 +103,10 @@ export class FakeNodes {
 
   async #turn(): Promise<void> {
     const sets = await this.#get('/apis/apps/v1', 'statefulsets');
+    const secrets = await this.#get('/api/v1', `secrets?labelSelector=${CLUSTER_LABEL}`);
+    for (const { metadata, data } of secrets.items)
+      if (metadata.name === `${metadata.labels[CLUSTER_LABEL]}-tls`)
+        this.#tlsRevisions.set(metadata.labels[CLUSTER_LABEL], atob(data.revision ?? ''));
     for (const set of sets.items) await this.#keepPods(set);
     const proxies = await this.#get('/apis/apps/v1', `deployments?labelSelector=${CLUSTER_LABEL}`);
     for (const deployment of proxies?.items ?? []) await this.#keepProxies(deployment);
@@ -198,7 +208,7 @@ export class FakeNodes {
             this.happened.push(`accounts: ${String(error)}`);
             request.socket.destroy();
           });
-        } else if (request.url === '/v1/accounts/marked' && this.marked !== null) {
+        } else if (request.url === '/v1/accounts/marked') {
           this.marked().then(
             (body) => send({ status: 200, body }),
             () => request.socket.destroy(),
@@ -293,11 +303,11 @@ export class FakeNodes {
       const voters = Array.from({ length: size }, (_, i) => `${cluster}-${i}`);
       const w = voters.length - this.#quorumOf(cluster);
       const fenced = this.fenced.has(name);
-      const capabilities = ['proxy-v1', ...(this.marked === null ? [] : ['account-sweep-v1'])];
-      const report = { capabilities, ...reportOf(name, { ...log, voters, w }) };
+      const report = { capabilities: CAPABILITIES, ...reportOf(name, { ...log, voters, w }) };
+      const tls = { revision: this.#tlsRevisions.get(cluster) ?? '', required: false };
       const id = this.rebuilt.get(name);
       const rebuild = id === undefined ? null : { id, state: 'done' };
-      return { status: 200, body: { ...report, fenced, fencedByHand: fenced, rebuild } };
+      return { status: 200, body: { ...report, tls, fenced, fencedByHand: fenced, rebuild } };
     }
     return { status: 404, body: { code: 'NOT_FOUND', message: what, details: [] } };
   }

@@ -139,7 +139,6 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     const pod = `pod/${(await cluster()).status.primary}`;
     const host = await admin(['get', pod, '-n', NAMESPACE, '-o', 'jsonpath={.status.podIP}']);
     kubelet.forward = { host, port: MEMBER_PORTS.api };
-    assert.match((await radondb(args)).stderr, /too old .* kubectl radondb restart demo -n shop/s);
     const log = { info: () => {}, warn: () => {} };
     const manager = new UndoManager({ ...server.member, ...server.sandbox, log }, () => {});
     nodes.undo = (request) => manager.ask(request, NEVER);
@@ -147,23 +146,6 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.match((await ok(args)).stdout, /Reverted 1 row change in 1 table/);
     assert.match((await ok(args, 'restore')).stdout, /already undone/);
     assert.equal(await server.sql.value('TABLE t'), '7');
-  });
-
-  it('says that an earlier agent cannot list or close sessions', async () => {
-    const host = await admin([
-      'get',
-      'pod/demo-1',
-      '-n',
-      NAMESPACE,
-      '-o',
-      'jsonpath={.status.podIP}',
-    ]);
-    kubelet.forward = { host, port: MEMBER_PORTS.api };
-    for (const command of ['top demo demo-1', 'kill-session demo demo-1 7'])
-      assert.match((await radondb(command.split(' '))).stderr, /too old .* restart demo -n shop/);
-    const { code, stderr } = await radondb(['top', 'demo', 'demo-1', '--since', '1h']);
-    assert.equal(code, 1);
-    assert.match(stderr, /history of demo-1: its agent is too old/);
   });
 
   it('moves the primary once, waits for it and says how long writes were shut', async () => {

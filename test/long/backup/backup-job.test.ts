@@ -18,6 +18,7 @@ import { takeBackup } from '../../../lib/backup/src/job/take-backup.ts';
 import { verifyBackup } from '../../../lib/backup/src/job/verify.ts';
 import { StoreError } from '../../../lib/backup/src/store/store.ts';
 import { VolumeStore } from '../../../lib/backup/src/store/volume-store.ts';
+import { inFormat1 } from '../../../lib/backup/test/backups/format-1.ts';
 import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 
 const run = promisify(execFile);
@@ -37,9 +38,9 @@ describe('a backup Job', { skip: 'reason' in found ? found.reason : lacksTools }
     });
   const executed = async () => String((await donor.server.sql.content()).executed);
   const account = () => donor.server.sql.write(use, (it) => ensureBackupAccount(it, 'secret'));
-  const take = (uid, { task = {}, check = {}, at = place, format = 2, as = job } = {}) => {
+  const take = (uid, { task = {}, check = {}, at = place, as = job } = {}) => {
     const source = {
-      donor: async () => ({ ...donor.source, member: 'demo-0', ...(await account()), format }),
+      donor: async () => ({ ...donor.source, member: 'demo-0', ...(await account()) }),
       check: async () => ({ verdict: 'settled', donorNeeded: false, ...check }),
     };
     return takeBackup(as, { owner: { name: uid, uid }, ...task }, { place: at, source });
@@ -124,9 +125,9 @@ describe('a backup Job', { skip: 'reason' in found ? found.reason : lacksTools }
     assert.match(message, /`shop`.`t`/);
   });
 
-  it('writes format 1 for older agents, and verifies it', async () => {
-    const { id, formatVersion, data } = await take('older', { format: null, task: { recipients } });
-    assert.deepEqual([formatVersion, data.file], [1, 'data.tar.zst.age']);
+  it('verifies a backup of format 1', async () => {
+    const identities = (await readFile(join(keyDir, 'identity'), 'utf8')).match(/AGE-SECRET.*/);
+    const { id } = await inFormat1(job, manifest, await folder(), identities);
     const { outcome, message } = await verifyBackup(job, id, { place, keyDir });
     assert.equal(outcome, 'Verified', message);
   });

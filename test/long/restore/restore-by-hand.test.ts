@@ -10,6 +10,7 @@ import { backupFolder, timelineFolder } from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { findOnPath } from '@radondb/binaries';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { inFormat1 } from '../../../lib/backup/test/backups/format-1.ts';
 import { openBackedUpServer } from '../../support/backup/backed-up-server.ts';
 import { findRealMysqld } from '../../support/mysql/mysqld-sandbox.ts';
 
@@ -59,7 +60,9 @@ describe('a restore by hand', { skip: 'reason' in found ? found.reason : lacksTo
     await write('CREATE TABLE shop.t (id INT PRIMARY KEY)', 'INSERT INTO shop.t VALUES (1)');
     await source.archive();
     await write("XA START 'a'", 'INSERT INTO shop.t VALUES (2)', "XA END 'a'", "XA PREPARE 'a'");
-    backups = { 1: await source.backUp('one', 1), 2: await source.backUp('two', 2) };
+    const parted = await source.backUp('one');
+    const whole = await inFormat1(source.job, parted, await source.folder(), [identity]);
+    backups = { 1: whole, 2: parted };
     await write("XA COMMIT 'a'", "CREATE USER web IDENTIFIED BY 'web'");
     await write("SET gtid_next='AUTOMATIC:tagged'", 'INSERT INTO shop.t VALUES (3)');
     await source.archive();

@@ -11,7 +11,6 @@ import {
   KNOWN_VARIABLES,
   RESTART_VARIABLES,
   readVariableName,
-  splitConfigAsOldAgent,
   whyForbidden,
 } from '@radondb/api/my-cnf';
 import { settingChanges } from '../../../agent/src/ha/settings/setting-changes.ts';
@@ -26,6 +25,21 @@ import {
 
 const WAIT_MS = 120_000;
 const EXCEPTIONS = new Set(RESTART_VARIABLES.flatMap(({ names }) => names));
+
+/** These have their own lower limits in `checkWorkable`, so they are not tried with odd values. */
+const LIMITED = `
+  binlog_cache_size binlog_expire_logs_seconds bulk_insert_buffer_size connect_timeout
+  cte_max_recursion_depth eq_range_index_dive_limit general_log group_concat_max_len
+  innodb_io_capacity innodb_lock_wait_timeout innodb_lru_scan_depth innodb_max_dirty_pages_pct
+  innodb_old_blocks_time innodb_online_alter_log_max_size innodb_print_all_deadlocks
+  innodb_stats_persistent_sample_pages innodb_thread_concurrency interactive_timeout
+  join_buffer_size lock_wait_timeout log_queries_not_using_indexes log_slow_admin_statements
+  log_slow_extra log_slow_replica_statements log_throttle_queries_not_using_indexes long_query_time
+  max_allowed_packet max_connect_errors max_connections max_execution_time max_heap_table_size
+  max_join_size max_prepared_stmt_count max_sort_length max_user_connections min_examined_row_limit
+  net_read_timeout net_retry_count net_write_timeout optimizer_prune_level read_buffer_size
+  read_rnd_buffer_size slow_launch_time slow_query_log sort_buffer_size sql_mode tmp_table_size
+  transaction_isolation transaction_prealloc_size wait_timeout`.split(/\s+/);
 
 /** Values that cannot be derived from a variable's type and range. */
 const SAMPLES: Config = {
@@ -189,9 +203,7 @@ for (const series of ['9.7', '8.4'] as const) {
     });
 
     it('an odd value that is accepted online does not prevent the next start', async () => {
-      const names = Object.keys(
-        splitConfigAsOldAgent(Object.fromEntries(online.map((it) => [it, 1]))).restart,
-      );
+      const names = online.filter((it) => !LIMITED.includes(it));
       for (const value of ['1', '-1', '', '18446744073709551615']) {
         const accepted: Record<string, string> = {};
         for (const name of names) {
@@ -218,8 +230,7 @@ for (const series of ['9.7', '8.4'] as const) {
           if (type === 'boolean') return [[name, opposite(variable)]];
           return [[name, type === 'integer' ? String(variable[end]) : SAMPLES[name]]];
         });
-        // The variables of the first list have their own lower limits in checkWorkable.
-        const config = splitConfigAsOldAgent(Object.fromEntries(extremes)).restart;
+        const config = Object.fromEntries(extremes.filter(([name]) => !LIMITED.includes(name)));
         for (const it of [primary, replica]) await set({}, config, it);
 
         // Only new sessions get the new values: the agents', the applier and the dump thread.

@@ -46,9 +46,7 @@ export const UPGRADES: readonly Action[] = [
       );
       await killControlPlane(site);
       [stage.release, site.isReleased] = ['mixed', false];
-      // Only the current operator knows spec.readOnly.
-      await site.change({ readOnly: false, mysql: { config: { max_connections: 201 } } });
-      assert.equal((await site.cluster()).spec.readOnly, false);
+      await site.change({ mysql: { config: { max_connections: 201 } } });
       await stage.settled();
       assert.deepEqual(await pids(), before, 'The upgrade of the operator has restarted a server.');
     },
@@ -62,7 +60,6 @@ export const UPGRADES: readonly Action[] = [
       site.spec = (await site.cluster()).spec;
       site.stops.push(Date.now());
       await site.command('down');
-      stage.releasedUntilMs = Date.now();
       site.runtime.main = join(CURRENT_ROOT, 'cli/src/main.ts');
       await site.up();
       stage.release = 'current';

@@ -44,10 +44,10 @@ export async function openBackedUpServer(
       });
       return subtractGtids(await executed(), before);
     },
-    async backUp(uid, format = 2) {
+    async backUp(uid) {
       const account = await session((it) => ensureBackupAccount(it, 'secret'));
       const source = {
-        donor: async () => ({ ...member.source, member: 'demo-0', ...account, format }),
+        donor: async () => ({ ...member.source, member: 'demo-0', ...account }),
         check: async () => ({ verdict: 'settled', donorNeeded: false }),
       };
       return await takeBackup(job, { owner: { name: uid, uid }, recipients }, { place, source });

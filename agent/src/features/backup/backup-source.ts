@@ -9,6 +9,7 @@ import {
   DONOR_WAIT_MS,
   matchesPrimary,
 } from '@radondb/api/agent-protocol';
+import { BACKUP_FORMAT_VERSION } from '@radondb/api/backup';
 import {
   EMPTY_GTIDS,
   formatGtidSet,
@@ -42,14 +43,8 @@ export async function offerDonor(
     { what: 'create the backup account', deadlineMs: ACCOUNT_MS, signal },
     (session) => ensureBackupAccount(session, credentials.replication.password),
   );
-  // Readers never read the store.
   const { voters } = cluster.state.config;
-  const members = cluster.lacking('backup-format-v2').filter((it) => voters.includes(it));
-  const format = members.length === 0 ? 2 : 1;
-  if (format === 1) {
-    const cause = 'some members have not reported that they can read format 2';
-    context.log.warn({ members }, `the backup uses format 1 and cannot resume, because ${cause}`);
-  }
+  const format = BACKUP_FORMAT_VERSION;
   const differing = config.election?.differing ?? [];
   const matching = voters.filter(
     (it) => matchesPrimary(differing, config.member, it) && !isBeingCloned(context, it),
@@ -125,11 +120,10 @@ function withoutNoOps(
   return replicas.filter((it) => isEmptyGtids(intersectGtids(parseGtidSet(it.executed), lacked)));
 }
 
-/** An earlier agent names no donor, and always clones the primary. */
 function isBeingCloned(context: Needs<'clock' | 'config' | 'health'>, name: string): boolean {
   const members = context.config.peers.map(({ name }) => name);
   return healthOf(context, members).some(
-    ({ member, isSiteDonor, clones, donor = context.config.member }) =>
+    ({ member, isSiteDonor, clones, donor }) =>
       (clones === true && donor === name) || (isSiteDonor === true && member === name),
   );
 }

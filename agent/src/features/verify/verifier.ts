@@ -189,7 +189,7 @@ export class Verifier {
     const able = members.filter((member) => !lacking.includes(member));
     const targets = able.map((member) => ({ member, login: loginOf(member) }));
     const results = await this.#work(job, { source: own, targets });
-    const error = 'Its agent does not answer, or is an earlier version that needs a restart';
+    const error = 'Its agent does not answer';
     return [...results, ...lacking.map((member) => ({ member, error }))];
   }
 

@@ -90,7 +90,7 @@ async function warm(session: Session, context: TaskContext, signal: AbortSignal)
   }
 }
 
-/** Null if the primary does not answer, or if its agent is too old to know the request. */
+/** Null if the primary does not answer. */
 async function askPrimary(
   primary: string,
   { peers, log }: TaskContext,

@@ -147,7 +147,7 @@ export class PeerGuard {
       return clusterOf(instance) === this.#parts.config.clusterId ? 'another' : 'nobody';
     } catch (error) {
       if (codeOf(error) !== 'NOT_FOUND') return 'nobody';
-      // Two agents without an instance differ only if their addresses can be compared.
+      // Unsupported agents have no instance. Two differ only if their addresses can be compared.
       const differs = process.instance !== undefined || areComparable(peer.host, process.address);
       return differs ? 'another' : 'it';
     }

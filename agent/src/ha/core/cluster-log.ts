@@ -63,7 +63,7 @@ export interface OpenEntry {
   readonly barrier: string;
   readonly atMs: number;
   readonly steps: readonly { readonly name: string; readonly atMs: number }[];
-  /** The primary's MySQL series. It only ranks candidates, so an older agent may ignore it. */
+  /** The primary's MySQL series. It only ranks candidates. */
   readonly series?: string;
   /** All members have reported `no-ops-v1`. */
   readonly readsNoOps?: true;

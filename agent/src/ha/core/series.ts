@@ -1,7 +1,7 @@
 /**
  * Decisions while members run different MySQL series (docs/design/upgrade.md). A replica of an
  * older series may be unable to apply what a newer primary writes, and a clone works only within a
- * series. An unknown series, as of an older agent, never changes a decision. Pure.
+ * series. An unknown series never changes a decision. Pure.
  */
 import { isNewerSeries, seriesDiffer } from '@radondb/api';
 import type { ClusterState } from './cluster-log.ts';

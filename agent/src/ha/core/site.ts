@@ -80,7 +80,7 @@ export type SiteChange =
       readonly kind: 'force';
       readonly term: number;
       readonly heard: { readonly gtids: string; readonly atMs: number } | null;
-      /** It is only reported. An older agent ignores it, and reports a smaller lower bound. */
+      /** It is only reported. */
       readonly archive?: ArchiveLoss | undefined;
     };
 
@@ -92,7 +92,7 @@ export type SiteNote =
   | { readonly kind: 'loss'; readonly loss: SiteLoss }
   /**
    * Valid only in the epoch in which the rows were compared. An omitted field clears the stored
-   * value. Older agents ignore `compared`, and compare all tables when they lead.
+   * value.
    */
   | {
       readonly kind: 'verified';

@@ -15,14 +15,11 @@ export type UnsoundKind =
 export interface UnsoundFields {
   /** The explanation for users. Absent or null: the data is sound. */
   readonly unsound?: string | null;
-  /**
-   * The kind applies only while `text` equals `unsound`. After a downgrade, an agent of 0.2.0 or
-   * earlier changes `unsound` and leaves this field as it is.
-   */
+  /** The kind applies only while `text` equals `unsound`. */
   readonly unsoundKind?: { readonly kind: UnsoundKind; readonly text: string };
 }
 
-/** How the explanations of 0.2.0 and earlier begin. The first match applies. */
+/** How the explanations begin that 0.2.0 and earlier stored without a kind. The first match applies. */
 const LEGACY_PREFIXES: readonly (readonly [prefix: string, kind: UnsoundKind])[] = [
   ['recovery of its clone', 'clone'],
   ['recovery', 'recovery'],

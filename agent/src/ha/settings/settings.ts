@@ -1,7 +1,7 @@
 /** The settings that the agent and mysqld of a pod apply without a restart. */
 
 import { EventEmitter, once } from 'node:events';
-import { type ClusterConfig, checkConfig, type Finding, type MemberReport } from '@radondb/api';
+import { type ClusterConfig, checkConfig, type Finding } from '@radondb/api';
 import {
   type ConfigureRequest,
   HA_SETTING_NAMES,
@@ -17,7 +17,6 @@ import {
   comparedSettings,
   DYNAMIC_VARIABLES,
   splitConfig,
-  splitConfigAsOldAgent,
 } from '@radondb/api/my-cnf';
 import { settingsRejected } from '@radondb/api/status';
 import { MysqlStatementError } from '@radondb/mysql/client';
@@ -65,7 +64,6 @@ export class Settings {
   /** The settings that need a restart. They keep the values that the agent started with. */
   readonly #restart: ClusterConfig['mysql']['config'];
   #revision: string;
-  #onlineRevision: string | undefined;
   #ha: Partial<HaSettings>;
   #last: Promise<void> = Promise.resolve();
 
@@ -80,7 +78,6 @@ export class Settings {
     this.#sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
     this.#revision = dynamicRevision;
-    this.#onlineRevision = deps.cluster.online?.dynamicRevision;
     this.#ha = haSettingsIn(deps.cluster);
   }
 
@@ -142,14 +139,6 @@ export class Settings {
     return this.#revision;
   }
 
-  /** Both revisions as in `ClusterConfig.online`, unless an older controller has given none. */
-  get online(): MemberReport['online'] {
-    const started = this.#deps.cluster.online?.restartRevision;
-    if (started === undefined || this.#onlineRevision === undefined) return undefined;
-    const restartRevision = this.restartRevision === '' ? '' : started;
-    return { restartRevision, configRevision: this.#onlineRevision };
-  }
-
   get findings(): readonly Finding[] {
     const { rejection } = this.#deps.checked;
     return rejection === null ? [] : [settingsRejected(rejection)];
@@ -171,16 +160,13 @@ export class Settings {
     server: ConfiguredServer,
     logins: Logins | undefined,
   ): Promise<void> {
-    const { revision, online, ha } = request;
-    if (revision === this.#revision && online?.revision === this.#onlineRevision) return;
+    const { revision, config } = request.online ?? request;
+    const { ha } = request;
+    if (revision === this.#revision) return;
     // Applied even if mysqld rejects its settings, because a failover may depend on these.
     if (ha !== undefined) this.#ha = ha;
     this.#changes.emit('change');
     const { checked, cluster } = this.#deps;
-    const config = online?.config ?? {
-      ...splitConfig(splitConfigAsOldAgent(checked.wanted).restart).dynamic,
-      ...request.config,
-    };
     const problems = [
       ...Object.keys(config)
         .filter((name) => !DYNAMIC_VARIABLES.has(name))
@@ -199,7 +185,6 @@ export class Settings {
       else checked.wanted = wanted;
     }
     this.#revision = revision;
-    this.#onlineRevision = online?.revision;
   }
 
   /** All or nothing. All members get these settings at once, so each undoes what locks logins out. */

@@ -67,10 +67,7 @@ export class Profiles {
   }
 
   /** @param facts the latest answer */
-  ofPeer({ profile, archive }: LinkFacts): Partial<SiteProfile> {
-    if (profile !== undefined) return this.#peer?.value ?? {};
-    // An older agent reports only its archive. If this site has disabled its own, the peer may too.
-    const isUnknown = archive === null && this.#config.backup?.archive.enabled === false;
-    return isUnknown ? {} : { hasBackups: archive !== null };
+  ofPeer({ profile }: LinkFacts): Partial<SiteProfile> {
+    return (profile && this.#peer?.value) ?? {};
   }
 }

@@ -10,7 +10,7 @@ export const TUNNEL_PROTOCOL = 'radondb-tunnel';
 /** Identifies the shared key, so that a mismatch is reported as such and not as a wrong password. */
 export const KEY_HEADER = 'radondb-key';
 export const WRITER_HEADER = 'radondb-writer';
-/** Offers compression in a request, and accepts it in the answer. Agents before 0.6.0 ignore it. */
+/** Offers compression in a request, and accepts it in the answer. */
 export const ENCODING_HEADER = 'radondb-encoding';
 export const ENCODING = 'zstd';
 export const KEEP_ALIVE_MS = 15_000;

@@ -9,7 +9,6 @@ import type { OpenDefiner } from '@radondb/transfer/tables';
 import { getIfExists } from '../../kube/agent.ts';
 import type { KubeAccess } from '../../kube/connect.ts';
 import { connectToPrimary } from '../../transfer/connection.ts';
-import { isDenied } from './scratch.ts';
 
 export function definerOpener(access: KubeAccess, cluster: string, login: Login): OpenDefiner {
   return async () => {
@@ -18,9 +17,6 @@ export function definerOpener(access: KubeAccess, cluster: string, login: Login)
     const encoded = recordOf(secret?.['data'])['agent'];
     if (typeof encoded !== 'string') return `permission to read the Secret ${name}`;
     const account = definerAccount(Buffer.from(encoded, 'base64').toString());
-    return await connectToPrimary({ ...login, ...account }).catch((error: unknown) => {
-      if (!isDenied(error)) throw error;
-      return `a newer agent. Upgrade the operator, and run: ${access.command} restart ${cluster}${access.place}`;
-    });
+    return await connectToPrimary({ ...login, ...account });
   };
 }

@@ -41,13 +41,10 @@ export async function restoreTables(
   limitGarbage(!access.isLocal);
   const cluster = await getCluster(access, name);
   const routes = new Routes(context, options, access, name);
-  await using watcher = await Watcher.open(
-    routes,
-    name,
-    `${access.command} restart ${name}${access.place}`,
-  );
+  await using watcher = await Watcher.open(routes, name);
   const clusters = { group: 'radondb.com', resource: 'mysqlclusters', verbs: [] };
-  const mayPatch = !watcher.isBlind && (access.isLocal || (await mayI(access, clusters, 'patch')));
+  const mayPatch =
+    watcher.whyInMemory === null && (access.isLocal || (await mayI(access, clusters, 'patch')));
   const warned = new Set<string>();
   const warn = (text: string): void => {
     if (!warned.has(text))

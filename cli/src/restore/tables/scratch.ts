@@ -12,7 +12,6 @@ import { SCRATCH_LABEL } from '@radondb/api/v1';
 import { isConflict, isNotFound } from '@radondb/kube';
 import { scratchName } from '@radondb/kube/clusters';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
-import { messageOf } from '@radondb/runtime';
 import { NotDoneError } from '../../exit-codes.ts';
 import { getIfExists } from '../../kube/agent.ts';
 import { conditionOf } from '../../kube/await-spec.ts';
@@ -21,8 +20,6 @@ import type { KubeAccess } from '../../kube/connect.ts';
 
 const DELETION_MS = 5 * 60_000;
 const LOOK_EVERY_MS = 250;
-/** MySQL 8.4 can report error 1524 for an account that does not exist yet. */
-const ACCESS_DENIED = /MySQL error (1045|1524):/;
 
 /** It leaves no volume behind, and no event changes its data after the restore point. */
 export function scratchSpec(copy: MysqlCluster['spec']): MysqlCluster['spec'] {
@@ -76,11 +73,6 @@ export async function removeLeftover(access: KubeAccess, cluster: string): Promi
   if (found !== undefined) await deleteScratch(access, found.metadata);
   await untilGone(access, name);
   return found !== undefined;
-}
-
-/** A failed login ends the connection, so its SqlError has no errno. */
-export function isDenied(error: unknown): boolean {
-  return ACCESS_DENIED.test(messageOf(error));
 }
 
 export async function deleteScratch(

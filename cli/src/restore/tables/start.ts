@@ -79,7 +79,10 @@ async function obtainScratch(
   const name = scratchName(origin);
   const found = await getIfExists(access, MYSQL_CLUSTERS, name);
   const use = found?.metadata.annotations?.[IN_USE] ?? '';
-  if (watcher.isBlind && (use === IN_SWAP || Date.now() - Date.parse(use) < STARTING_MS))
+  if (
+    watcher.whyInMemory !== null &&
+    (use === IN_SWAP || Date.now() - Date.parse(use) < STARTING_MS)
+  )
     throw new NotDoneError(
       `Another restore of tables is using ${name}. Wait for it. Following or finishing it requires ${watcher.whyInMemory}`,
     );

@@ -20,8 +20,6 @@ export class Watcher implements RestoreRecord, AsyncDisposable {
   /** Replaces the stored record, if `whyInMemory` says that it cannot be used. */
   memory: RestoreRecord | undefined;
   whyInMemory: string | null = null;
-  /** Whether the user may not read the record that the cluster may have. */
-  isBlind = false;
   readonly #routes: Routes;
   readonly #cluster: string;
   #open: { readonly session: ByteConnection; readonly route: AsyncDisposable } | null = null;
@@ -31,20 +29,17 @@ export class Watcher implements RestoreRecord, AsyncDisposable {
     this.#cluster = cluster;
   }
 
-  /** @param restart the command that gives the members the current agent */
-  static async open(routes: Routes, cluster: string, restart: string): Promise<Watcher> {
+  static async open(routes: Routes, cluster: string): Promise<Watcher> {
     const watcher = new Watcher(routes, cluster);
     await using route = await routes.to(cluster);
     const session = await route.openDefiner();
     if (typeof session === 'string') {
       watcher.whyInMemory = session;
-      watcher.isBlind = session.startsWith('permission');
+      watcher.memory = memoryRecord();
     } else {
       await using _session = session;
-      if ((await openRecord(session)) === null)
-        watcher.whyInMemory = `a newer agent. Upgrade the operator, and run: ${restart}`;
+      await openRecord(session);
     }
-    if (watcher.whyInMemory !== null) watcher.memory = memoryRecord();
     return watcher;
   }
 

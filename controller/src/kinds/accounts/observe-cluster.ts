@@ -5,6 +5,7 @@ import { isNotFound, type KubeObject, type KubeReader, type ObjectName } from '@
 import { MYSQL_CLUSTERS, NAMESPACES } from '@radondb/kube/resources';
 import type { ReadObject } from '../cluster/observe.ts';
 import { isNamespaceAllowed } from './access.ts';
+import { ACCOUNT_REASONS as R } from './reasons.ts';
 
 export interface ObservedCluster {
   readonly name: Required<ObjectName>;
@@ -12,6 +13,8 @@ export interface ObservedCluster {
   readonly object: KubeObject | null;
   readonly isBeingDeleted: boolean;
   readonly isPaused: boolean;
+  /** The status reports a member whose agent the operator does not support. */
+  readonly isUnsupported?: boolean;
   /** Set while the cluster is a standby: the name of the active site. */
   readonly activeSite?: string;
   /** Whether the cluster allows the namespace of the referring object. */
@@ -43,6 +46,7 @@ export async function observeCluster(
     object,
     isBeingDeleted: object?.metadata.deletionTimestamp !== undefined,
     isPaused: spec['paused'] === true,
+    ...(hasUnsupportedMember(object) && { isUnsupported: true }),
     ...activeSiteOf(object),
     allows: allowsNamespace(deps.read, { name, object }, askingNamespace),
   };
@@ -71,6 +75,11 @@ function allowsNamespace(
   const found = read(NAMESPACES, { name: namespace });
   const labels = found === undefined ? undefined : (found.metadata.labels ?? {});
   return isNamespaceAllowed(allowed, name, { namespace, labels });
+}
+
+export function hasUnsupportedMember(cluster: KubeObject | null): boolean {
+  const { status } = (cluster ?? {}) as Partial<MysqlCluster>;
+  return status?.conditions?.some(({ reason }) => reason === R.agentTooOld) === true;
 }
 
 /** Uses the role that the members report, or the spec until they have reported one. */

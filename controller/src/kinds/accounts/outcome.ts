@@ -1,6 +1,5 @@
 /** Turns the primary's response into a verdict and a retry delay. Pure. */
-import type { AccountProblem, AccountsAnswer, AccountsRequest } from '@radondb/api';
-import { ADMINISTRATOR } from '@radondb/api/v1';
+import type { AccountProblem, AccountsAnswer } from '@radondb/api';
 import { ACCOUNT_REASONS as R } from './reasons.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -82,29 +81,6 @@ function isUnenforced({ field }: AccountProblem): boolean {
   return field === 'policy';
 }
 
-/** Stands for the answer of an agent that knows neither policies nor lockouts. */
-export function tooOldForPolicy(lock: Outcome | null): Outcome {
-  const cause = 'needs a newer agent than the primary runs. Restart the cluster to update it';
-  const message = lock === null ? cause : `${cause}. ${describeLock(lock).slice(0, -1)}`;
-  const problems: AccountProblem[] = [{ code: 'WAITING', field: 'policy', message }];
-  return {
-    kind: 'answer',
-    answer: { done: false, changes: [], problems, oldPasswordUntilMs: null },
-  };
-}
-
-/** An older agent refuses the privilege that stands for `spec.administrator`. */
-export function withAdministratorAdvice(outcome: Outcome, request: AccountsRequest): Outcome {
-  if (outcome.kind !== 'answer' || request.kind !== 'ensureAccount') return outcome;
-  const at = request.grants.findIndex(({ privileges }) => privileges.includes(ADMINISTRATOR));
-  if (!outcome.answer.problems.some(({ field }) => field === `grants[${at}].privileges[0]`))
-    return outcome;
-  const message =
-    "requires every member to protect the operator's accounts, and the primary runs an older agent. Restart the cluster to update it";
-  const problem: AccountProblem = { code: 'WAITING', field: 'administrator', message };
-  return { ...outcome, answer: { ...outcome.answer, problems: [problem] } };
-}
-
 /** Returns null if no retry is needed until an object changes. */
 export function retryAfterMs(outcome: Outcome, nowMs: number): number | null {
   if (outcome.kind === 'unreachable') return RETRY_MS.unreachable;
@@ -116,34 +92,7 @@ export function retryAfterMs(outcome: Outcome, nowMs: number): number | null {
   return oldPasswordUntilMs === null ? null : Math.max(1_000, oldPasswordUntilMs - nowMs + 1_000);
 }
 
-/** An older agent answers a new kind of request with the list of those that it knows. */
-export function isUnknownToAgent(outcome: Outcome): boolean {
-  return outcome.kind === 'unreachable' && outcome.why.includes('must be one of ensureAccount');
-}
-
-/** How released agents report what `adopt` would now take over. */
-const OLD_UNMANAGED =
-  /(?<=was not (?:created|made) by the operator: )choose another name, or drop [a-z ]+$|only an object of that name may have it back; choose another name, or drop it$/;
-
-/** Replaces an old agent's advice to drop an account or schema with what adoption needs. */
-export function withAdoptionAdvice(outcome: Outcome, request: AccountsRequest): Outcome {
-  if (outcome.kind !== 'answer') return outcome;
-  const advice =
-    'adopt' in request && request.adopt
-      ? "the cluster's agent is too old for spec.adopt, so restart the cluster to update it"
-      : "choose another name, or restart the cluster to update its agent and set spec.adopt to take it over from the cluster's namespace";
-  const problems = outcome.answer.problems.map((problem) => ({
-    ...problem,
-    message: problem.message.replace(OLD_UNMANAGED, advice),
-  }));
-  return { ...outcome, answer: { ...outcome.answer, problems } };
-}
-
 export function describeLock(outcome: Outcome): string {
   const { state, message } = verdictOf(outcome, 'The account is locked.');
-  if (state === 'ready') return message;
-  const cause = isUnknownToAgent(outcome)
-    ? "the cluster's agent is older than the operator. Restart the cluster to update it."
-    : message;
-  return `The account is not locked yet: ${cause}`;
+  return state === 'ready' ? message : `The account is not locked yet: ${message}`;
 }

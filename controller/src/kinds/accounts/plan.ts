@@ -29,12 +29,11 @@ export type DeclaredPlan =
   | { readonly do: 'nothing' }
   /** `leaves` is the reason why the cleanup in MySQL was skipped, or null if none is needed. */
   | { readonly do: 'remove-finalizer'; readonly leaves: string | null }
-  /** Drop or retain the account or schema. An agent too old for `request` gets `fallback`. */
+  /** Drop or retain the account or schema. */
   | {
       readonly do: 'release';
       readonly cluster: KubeObject;
       readonly request: AccountsRequest;
-      readonly fallback?: AccountsRequest;
       /** The deletion has waited for `ABANDON_AFTER_MS`. */
       readonly isOverdue?: true;
     }
@@ -46,8 +45,6 @@ export type DeclaredPlan =
       readonly cluster: KubeObject;
       readonly request: AccountsRequest;
       readonly refusal?: Verdict;
-      /** For an agent that is too old for `request`. */
-      readonly fallback?: AccountsRequest;
     }
   /** The object may not keep its access, for the reason in `verdict`. */
   | {

@@ -31,10 +31,7 @@ export const ACCOUNT_REASONS = Object.freeze({
   waitingForDatabase: 'WaitingForDatabase',
   /** ForeignGrants: grants on schemas of others remain from an earlier release. */
   grantsRetained: 'GrantsRetained',
-  /**
-   * HostsNotEnforced: the proxy of an older agent ignores spec.hosts. BinlogUnavailable: it has no
-   * endpoint.
-   */
+  /** Reconciling: a member runs an unsupported agent, which may not enforce the spec. */
   agentTooOld: 'AgentTooOld',
   /** Reconciling: spec.administrator waits until every member protects the operator's accounts. */
   accountsNotProtected: 'AccountsNotProtected',

@@ -4,8 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberClient } from '@radondb/agent-client';
-import { type AccountsAnswer, type AccountsRequest, type Condition, recordOf } from '@radondb/api';
-import { asSent } from '@radondb/api/agent-protocol';
+import { type AccountsAnswer, type Condition, recordOf } from '@radondb/api';
 import {
   type EventRecorder,
   isNotFound,
@@ -23,13 +22,9 @@ import {
   describeLock,
   isApplied,
   isDropWaiting,
-  isUnknownToAgent,
   type Outcome,
   retryAfterMs,
-  tooOldForPolicy,
   verdictOf,
-  withAdministratorAdvice,
-  withAdoptionAdvice,
 } from './outcome.ts';
 import { ABANDON_AFTER_MS, ABANDON_ANNOTATION, type DeclaredPlan, FINALIZER } from './plan.ts';
 import {
@@ -162,9 +157,6 @@ class Run {
 
   async #release(plan: Extract<DeclaredPlan, { do: 'release' }>): Promise<ReconcileResult> {
     const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
-    const { fallback, ...rest } = plan;
-    if (fallback !== undefined && isUnknownToAgent(outcome))
-      return await this.#release({ ...rest, request: fallback });
     if (outcome.kind === 'answer' && outcome.answer.done) {
       const summary = outcome.answer.changes.join('; ');
       this.#recordEvent(
@@ -202,13 +194,8 @@ class Run {
   ): Promise<ReconcileResult> {
     // The finalizer must exist before MySQL has anything that a deletion needs to clean up.
     await this.#addFinalizer();
-    const call = (request: AccountsRequest) =>
-      callPrimary(this.#deps, plan.cluster, request, this.#signal);
-    let answered = await call(plan.request);
-    if (isUnknownToAgent(answered) && asSent(plan.request) !== plan.request)
-      answered = tooOldForPolicy(plan.fallback ? await call(plan.fallback) : null);
-    const outcome = withAdministratorAdvice(answered, plan.request);
-    const result = verdictOf(withAdoptionAdvice(outcome, plan.request), planned.inForce);
+    const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
+    const result = verdictOf(outcome, planned.inForce);
     this.#published = await planned.publish?.(isApplied(outcome));
     const { verdict: unpublished, requeueAfterMs } = this.#published ?? {};
     // An expiry is reported only when the members have it.

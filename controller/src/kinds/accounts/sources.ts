@@ -15,7 +15,7 @@ import {
 } from '@radondb/kube';
 import { formerNamespaces } from './copies.ts';
 import { schemaKey } from './database/observe.ts';
-import { activeSiteOf } from './observe-cluster.ts';
+import { activeSiteOf, hasUnsupportedMember } from './observe-cluster.ts';
 import { stalledReason } from './rivals.ts';
 import { accountKey, clusterOf, secretKeys } from './user/observe.ts';
 
@@ -182,6 +182,7 @@ function relevantFields(cluster: KubeObject): unknown {
     accounts,
     paused,
     binlogEndpoint: recordOf(binlog)['endpoint'],
+    isUnsupported: hasUnsupportedMember(cluster),
     ...activeSiteOf(cluster),
     primary: recordOf(status)['primary'],
     proxy: recordOf(recordOf(status)['endpoints'])['proxy'],

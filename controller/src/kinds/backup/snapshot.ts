@@ -175,10 +175,7 @@ async function chooseDonor(context: Context, seen: Seen): Promise<SnapshotStep> 
     donor = (await members.snapshotDonor(target, { clusterId: timeline }, call)).member;
   } catch (error) {
     if (!(error instanceof MemberError)) throw error;
-    if (error.code !== 'NOT_FOUND') return wait(error.message);
-    const problem =
-      'The members run an agent that cannot take snapshots; restart the cluster to update it';
-    return failed({ backup: { ...backup, status: placed }, nowMs }, 'AgentTooOld', problem);
+    return wait(error.message);
   }
   const claims = objectsOf([PERSISTENT_VOLUME_CLAIMS, claimName(donor)]);
   const volume = volumeOf({ objects: claims }, donor);

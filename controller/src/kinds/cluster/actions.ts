@@ -134,8 +134,6 @@ export type Action =
       readonly replaces?: boolean;
       /** Keys of the authority's Secret. They can hold a private key, so never log them. */
       readonly changes: SecretTexts;
-      /** UIDs of the pods whose agents are not known to reload certificates. */
-      readonly pods: readonly string[];
     }
   /** A failure of these two does not block later actions. The next plan retries them. */
   | { readonly do: 'publish'; readonly desired: DesiredObject }

@@ -243,14 +243,7 @@ async function rotate(
 }
 
 async function renew(
-  {
-    owner,
-    cluster,
-    decision,
-    changes,
-    pods,
-    replaces,
-  }: Extract<Action, { do: 'renew-certificates' }>,
+  { owner, cluster, decision, changes, replaces }: Extract<Action, { do: 'renew-certificates' }>,
   step: Step,
 ): Promise<void> {
   const { observation } = step;
@@ -264,7 +257,7 @@ async function renew(
     },
     decision,
     observation.nowMs,
-    { changes, pods, signal: step.signal },
+    { changes, signal: step.signal },
   );
   // The CA is stored first, because the members' certificates are useless without it.
   await replace(step, authoritySecret(owner, made.authority));

@@ -49,8 +49,6 @@ export interface Observation {
   readonly operator: OperatorSettings;
   /** The images that a new cluster would get. `operator` has those that this one keeps. */
   readonly newestImages?: OperatorSettings['mysqlImages'];
-  /** New pods get the agent image that the cluster already has, and not the operator's. */
-  readonly keepsAgentImage?: boolean;
   /** Absent only for a new cluster whose Namespace is not in the cache yet. */
   readonly home?: Home;
   readonly isNamespaceTerminating?: true;

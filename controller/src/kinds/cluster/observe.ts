@@ -84,7 +84,6 @@ export async function observe(
     reports: new Map(),
     operator: { ...deps.operator, agentImage, mysqlImages },
     newestImages: deps.operator.mysqlImages,
-    ...(agentImage !== deps.operator.agentImage && { keepsAgentImage: true }),
     restores: deps.restoresOf?.(cluster) ?? [],
     ...(await observeBootstrap(deps, cluster, signal)),
     ...(await observeMigration(deps.client, cluster, signal)),

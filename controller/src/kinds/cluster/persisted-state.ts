@@ -20,7 +20,6 @@ import {
   recordOf,
   statefulSetName,
 } from '@radondb/api';
-import { membersLacking } from '@radondb/api/agent-protocol';
 import type { Config } from '@radondb/api/my-cnf';
 import { isMigrating } from '@radondb/api/status';
 import { objectKey } from '@radondb/kube/clusters';
@@ -178,14 +177,6 @@ function votersNow(
  */
 export function settingsInUse(observation: Observation, asked: Config): Config {
   return readConfig(observation)?.mysql.config ?? (hasOpened(observation) ? asked : {});
-}
-
-/** A view that calls MD5() would stop the applier of an agent of 0.5.0, so it waits for those. */
-export function mayLoadHashing(observation: Observation, persisted: PersistedState): boolean {
-  const stored = readConfig(observation);
-  if (stored === null || stored.classicHashing === true) return true;
-  const reportOf = (name: string) => observation.reports.get(name);
-  return membersLacking('classic-hashing-v1', namesOf(persisted).members, reportOf).length === 0;
 }
 
 export function readConfig({ cluster, objects }: Observation): ClusterConfig | null {

@@ -86,14 +86,11 @@ function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
     return failed('AnotherRestoreActive', 'Confirm, undo or delete the earlier Restore first.');
   const primary = openPrimary(cluster)?.member;
   if (primary === undefined || reports.length < cluster.voters.length) return waitingForVoters();
-  const able = reports.filter((it) => it.restore !== undefined);
-  if (able.length < reports.length)
-    return failed('AgentTooOld', 'Restart the cluster first, so that it runs the current agent.');
   // The undo copy must be on a member that spec.replicas keeps.
   const { temporaryMember } = cluster.object.status?.storage?.replacement ?? {};
   // The member's data becomes the undo copy.
   const differing = differingMembers(cluster.object.status);
-  const matching = able.filter((it) => matchesPrimary(differing, primary, it.member));
+  const matching = reports.filter((it) => matchesPrimary(differing, primary, it.member));
   const replica = matching.find(
     (it) => it.state === 'following' && !it.fenced && !it.amnesiac && it.member !== temporaryMember,
   );

@@ -2,15 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { validateMysqlUser } from '@radondb/api';
 import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
-import { DONE, messageOf, World } from './world.ts';
+import { messageOf, World } from './world.ts';
 
 const clusterRef = { namespace: 'shop', name: 'demo' };
 const NAME = { namespace: 'shop', name: 'web' };
 
-for (const [resource, oldAdvice] of [
-  [MYSQL_USERS, 'created by the operator: choose another name, or drop that account'],
-  [MYSQL_DATABASES, 'made by the operator: choose another name, or drop it'],
-]) {
+for (const resource of [MYSQL_USERS, MYSQL_DATABASES]) {
   const reconcile = async (world, key = 'shop/web') =>
     (await (resource === MYSQL_USERS ? world.reconcileUser(key) : world.reconcileDatabase(key)))
       .outcome;
@@ -39,21 +36,6 @@ for (const [resource, oldAdvice] of [
       await world.delete(resource, NAME);
       await reconcile(world);
       assert.equal(world.asked.at(-1).request.policy, policy);
-    }
-  });
-
-  test(`a ${resource.kind} says that an agent is too old to adopt`, async () => {
-    await using world = await World.open();
-    const message = `web exists and was not ${oldAdvice}`;
-    const problems = [{ code: 'CONFLICT', field: '', message }];
-    world.answer = () => ({ ...DONE, done: false, problems });
-    for (const [adopt, expected] of [
-      [false, /update its agent and set spec\.adopt/],
-      [true, /too old for spec\.adopt, so restart the cluster/],
-    ]) {
-      await world.put(resource, NAME, { spec: { clusterRef, adopt } });
-      assert.equal(await reconcile(world), 'Conflict');
-      assert.match(messageOf(world.read(resource, NAME)), expected);
     }
   });
 }

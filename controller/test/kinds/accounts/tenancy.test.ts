@@ -188,24 +188,6 @@ test("a removed namespace's accounts are locked, and nothing of it is ever dropp
   });
 });
 
-test('a deleted account does not stay open because the agent is too old to lock it', async () => {
-  await using world = await aTenant([]);
-  await reconcile(world);
-  await setAccounts(world, { namespaces: { from: 'Same' } });
-  world.answer = (_, { kind }) => (kind === 'lockAccount' ? 'unknown kind' : DONE);
-  assert.match((await reconcile(world)).message, /not locked yet: .*older than the operator/);
-
-  await world.delete(MYSQL_USERS, USER);
-  world.answer = () => 'late';
-  assert.equal((await reconcile(world)).request.kind, 'lockAccount', 'a timeout drops nothing');
-  world.answer = (_, { kind }) => (kind === 'lockAccount' ? 'unknown kind' : DONE);
-  assert.partialDeepStrictEqual((await reconcile(world)).request, {
-    kind: 'releaseAccount',
-    policy: 'drop',
-  });
-  assert.equal(world.read(MYSQL_USERS, USER), undefined);
-});
-
 test('a tenant cannot declare a host that would close the relay to other clients', async () => {
   await using world = await aTenant([]);
   await world.patch(MYSQL_USERS, USER, { spec: { hosts: ['10.%', '127.0.0.0/8'] } });

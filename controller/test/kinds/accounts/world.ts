@@ -62,8 +62,6 @@ export class World implements AsyncDisposable {
   replicatedPassword = '';
   /** The rest of the answer to a password check. Null: the member does not answer. */
   passwordMark: object | null = {};
-  /** By member. One that has none does not answer. */
-  reports: Record<string, object> = {};
   readonly #api: TestApi;
 
   constructor(api: TestApi) {
@@ -190,8 +188,6 @@ export class World implements AsyncDisposable {
         record: (event: EventToRecord<AccountEventReason>) => void this.events.push(event),
       },
       members: {
-        status: async ({ member }: MemberTarget) =>
-          this.reports[member] ?? Promise.reject(new MemberError(member, 'UNREACHABLE')),
         checkPassword: async (_target: MemberTarget, { password }: { password: string }) =>
           this.passwordMark === null
             ? Promise.reject(new MemberError('no answer', 'UNREACHABLE'))

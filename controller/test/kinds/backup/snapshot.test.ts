@@ -164,16 +164,11 @@ describe('a Backup with spec.snapshot', () => {
     assert.equal(world.job('b').request.task.kind, 'backup');
   });
 
-  it('fails with old agents, and waits for a primary that does not answer', async () => {
-    for (const [code, reason] of [
-      ['NOT_FOUND', 'AgentTooOld'],
-      ['UNREACHABLE', 'BackingUp'],
-    ]) {
-      await using world = await aWorld(() => Promise.reject(new MemberError('no', code)));
-      await world.addBackup('b', SNAPSHOT);
-      assert.equal(readyOf(world, 'b').reason, reason);
-      assert.deepEqual(await world.names(SNAPSHOTS), []);
-    }
+  it('waits for a primary that does not answer', async () => {
+    await using world = await aWorld(() => Promise.reject(new MemberError('no', 'UNREACHABLE')));
+    await world.addBackup('b', SNAPSHOT);
+    assert.equal(readyOf(world, 'b').reason, 'BackingUp');
+    assert.deepEqual(await world.names(SNAPSHOTS), []);
   });
 
   it('is no longer Ready once its snapshot has been deleted', async () => {
@@ -253,7 +248,7 @@ describe('a Backup with spec.snapshot', () => {
       [{}, 0],
       [{ [SCHEDULE_LABEL]: 's' }, 1],
     ]) {
-      await using world = await aWorld(() => Promise.reject(new MemberError('no', 'NOT_FOUND')));
+      await using world = await aWorld();
       const failed = async () => {
         const [registry, { backups }] = [new Registry(), await world.deps()];
         const of = (resource) => ({
@@ -264,6 +259,8 @@ describe('a Backup with spec.snapshot', () => {
         return Number(/^radondb_backup_failed\S* (\d)/m.exec(await registry.metrics())[1]);
       };
       await world.addBackup('a', SNAPSHOT, labels);
+      await report(world, 'a', { error: { message: 'no class' } });
+      await after(world, 11 * MINUTE);
       assert.equal(await failed(), 1);
       await after(world, MINUTE);
       await world.addBackup('b');

@@ -187,29 +187,17 @@ suite('versioned defaults', () => {
     const world = await anEarlierCluster();
     assert.equal(configOf(world).endBlockingSessions, undefined);
     world.spec({ ha: { endBlockingSessions: 'voters' } });
-    const { status } = await converge(world);
+    await converge(world);
     assert.equal(configOf(world).endBlockingSessions, 'voters');
     assert.deepEqual(restarts(world), []);
-    // The simulated agents report no capabilities.
-    assert.match(
-      status.conditions.find((it) => it.type === 'ConfigApplied').message,
-      /endBlockingSessions/,
-    );
   });
 
-  test('only a new cluster has MD5(), and an earlier one adopts it once every agent can', async () => {
+  test('only a new cluster has MD5(), and an earlier one adopts it with a restart', async () => {
     assert.equal(configOf(await aRunningCluster()).classicHashing, true);
     const declined = await aRunningCluster({ mysql: { classicHashing: false } });
     assert.equal(configOf(declined).classicHashing, undefined);
     const world = await anEarlierCluster();
     world.spec({ mysql: { classicHashing: true } });
-    const { status } = await converge(world);
-    assert.deepEqual([configOf(world).classicHashing, restarts(world)], [undefined, []]);
-    assert.match(
-      status.conditions.find((it) => it.type === 'ConfigApplied').message,
-      /ignores spec.mysql.classicHashing. Restart/,
-    );
-    world.capabilities = ['classic-hashing-v1'];
     await converge(world);
     assert.equal(configOf(world).classicHashing, true);
     assert.equal(restarts(world).filter((it) => it.startsWith('delete')).length, 3);

@@ -1,7 +1,7 @@
 /** The controller creates the objects of a MysqlCluster, and corrects drift. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/kube/resources';
+import { CONFIG_MAPS, SECRETS, SERVICES } from '@radondb/kube/resources';
 import { planMysqlCluster } from '../../../src/kinds/cluster/plan.ts';
 import { aRunningCluster, condition, restarts } from './support/a-running-cluster.ts';
 import { converge, reconcileOnce } from './support/reconcile-once.ts';
@@ -97,22 +97,5 @@ suite('a MysqlCluster is reconciled', () => {
     world.spec({ mysql: { config: { table_open_cache: 300 } } });
     await converge(world);
     assert.deepEqual(world.get(SECRETS, 'demo-credentials')!['data'], before);
-  });
-
-  test('another value of the annotation asks for a new password, once', async () => {
-    const world = await aRunningCluster();
-    const password = () => dataOf(world.get(SECRETS, 'demo-credentials'), 'password');
-    const before = password();
-    const annotations = { 'radondb.com/rotate-credentials': '2026-11-22' };
-    world.edit(MYSQL_CLUSTERS, 'demo', { metadata: { annotations } });
-    await converge(world);
-    const after = password();
-    assert.notEqual(after, before);
-    assert.equal(restarts(world).length, 4, 'older agents read it when they start');
-    await converge(world);
-    assert.equal(password(), after);
-    const told = JSON.stringify(world.events);
-    for (const secret of [before, after])
-      assert.ok(!told.includes(secret), 'no password in events');
   });
 });

@@ -231,7 +231,6 @@ suite('whether a status is written', () => {
 
 test('what an admission webhook rewrites is applied once, and later changes still are', async () => {
   const world = new World();
-  world.capabilities = ['proxy-v1', 'application-secret-v1'];
   const { apply } = world.client;
   world.client.apply = (resource, object, options) => {
     const admitted = structuredClone(object);

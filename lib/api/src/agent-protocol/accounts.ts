@@ -76,18 +76,16 @@ const ensureAccountSchema = Type.Object({
   user: text,
   hosts: Type.Array(text),
   password: text,
-  /** A generated password, encrypted for the other site. An older agent does not store it. */
+  /** A generated password, encrypted for the other site. */
   sealedPassword: Type.Optional(text),
   /** How long the previous password stays valid after a change. */
   keepOldPasswordSeconds: count,
   tls: tlsSchema,
   limits: limitsSchema,
   grants: Type.Array(grantSchema),
-  /** Takes over accounts without an owner. An older agent ignores it and reports the conflict. */
+  /** Takes over accounts without an owner. */
   adopt: Type.Optional(flag),
-  /**
-   * Admits the accounts to the binlog endpoint. An agent without `binlog-endpoint-v1` ignores it.
-   */
+  /** Admits the accounts to the binlog endpoint. */
   binlogAccess: Type.Optional(flag),
   /** `password` is a hash of caching_sha2_password. Only a personal account has it. */
   isHashed: Type.Optional(flag),
@@ -98,7 +96,7 @@ export type EnsureAccountRequest = Infer<typeof ensureAccountSchema>;
 
 const ENSURE_V2 = 'ensureAccountV2';
 
-/** An older agent would ignore a policy or a lockout, but it refuses an unknown kind. */
+/** An unsupported agent would ignore a policy or a lockout, but it refuses an unknown kind. */
 export function asSent(request: AccountsRequest): AccountsRequest {
   const isNew = request.kind === 'ensureAccount' && (request.policy ?? request.lockout);
   return isNew ? { ...request, kind: ENSURE_V2 as 'ensureAccount' } : request;

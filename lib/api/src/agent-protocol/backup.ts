@@ -13,7 +13,7 @@ const donorAnswer = Type.Object({
   member: text,
   user: text,
   password: text,
-  /** The newest backup format that every member can read. @default 1 */
+  /** Without it, a Job of 0.6.0 would write a backup of format 1. */
   format: Type.Optional(count),
   /** The donor is the primary because the replicas lag, the best one by this many transactions. */
   replicaBacklog: Type.Optional(count),

@@ -46,6 +46,9 @@ export const CAPABILITIES = [
 
 export type Capability = (typeof CAPABILITIES)[number];
 
+/** The first release that reports this is the oldest one that the operator supports. */
+export const OLDEST_SUPPORTED: Capability = 'account-expiry-v1';
+
 /**
  * The members that are not known to have a capability. It may be used when the result is empty.
  *

@@ -76,9 +76,9 @@ export function haSettingsIn(
 const configureRequestSchema = Type.Object({
   /** The member reports it as `configRevision` once it has applied the settings. */
   revision: text,
-  /** The variables of `spec.mysql.config` that the agents of 0.4.0 apply. They refuse others. */
+  /** The dynamic variables of `spec.mysql.config`. */
   config: configSchema,
-  /** All dynamic variables, in place of `config`. Absent: the others keep their values. */
+  /** It replaces the two fields above. Programs of 0.6.0 have only some variables in those. */
   online: Type.Optional(Type.Object({ revision: text, config: configSchema })),
   /** Absent: the current settings stay in effect. */
   ha: Type.Optional(haSettingsSchema),

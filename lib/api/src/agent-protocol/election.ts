@@ -95,7 +95,7 @@ const memberHealthSchema = Type.Object({
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   capabilities: Type.Optional(Type.Array(text)),
   /**
-   * Absent on the primary, while mysqld does not answer, and from agents that do not measure it.
+   * Absent on the primary, and while mysqld does not answer.
    */
   backlog: Type.Optional(backlogSchema),
   /** How long the last start of its mysqld took, if this agent has started one. */

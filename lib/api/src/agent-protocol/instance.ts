@@ -3,7 +3,7 @@ import { makeParser } from '../schema/checker.ts';
 import { text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
-/** Names the calling agent process as `CLUSTER_ID/RANDOM`. Agents up to 0.4.0 do not send it. */
+/** Names the calling agent process as `CLUSTER_ID/RANDOM`. */
 export const INSTANCE_HEADER = 'radondb-instance';
 
 /** @throws ProtocolError listing everything that is wrong. */

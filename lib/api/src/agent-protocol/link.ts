@@ -32,9 +32,9 @@ const profileSchema = Type.Object({
   /** `spec.tls.extraNames` */
   extraNames: Type.Array(text),
   hasBackups: flag,
-  /** The age public keys of its binlog archive, if that is encrypted. An older agent sends none. */
+  /** The age public keys of its binlog archive, if that is encrypted. */
   recipients: Type.Optional(Type.Array(text)),
-  /** `ComparedSettings.changed`. An older agent sends none. */
+  /** `ComparedSettings.changed`. */
   settings: Type.Optional(Type.Record(Type.String(), text)),
 });
 export type SiteProfile = Infer<typeof profileSchema>;
@@ -53,7 +53,7 @@ export const linkReportSchema = Type.Object({
   lag: orNull(siteLagSchema),
   /** The two sites have different credentials for the application account. */
   credentialsDiffer: flag,
-  /** Absent while the link is down. Of an older agent, only a part is known. */
+  /** Absent while the link is down. */
   peerProfile: Type.Optional(Type.Partial(profileSchema)),
   /** Only on a lead that has recently turned to the binlog archive. */
   archive: Type.Optional(Type.Object({ applied: flag, error: Type.Optional(text) })),
@@ -76,7 +76,7 @@ const linkFactsSchema = Type.Object({
   lag: orNull(siteLagSchema),
   /** The cluster's namespace and name, which locate its archive. Null: it has no archive. */
   archive: orNull(Type.Object({ namespace: text, name: text })),
-  /** Absent from an older agent. `value` is left out if the request has named this digest. */
+  /** `value` is left out if the request has named this digest. */
   profile: Type.Optional(Type.Object({ digest: text, value: Type.Optional(profileSchema) })),
 });
 export type LinkFacts = Infer<typeof linkFactsSchema>;

@@ -185,7 +185,7 @@ const memberReportSchema = Type.Object({
   dataDir: text,
   /** When the agent started; unix milliseconds. */
   startedAtMs: amount,
-  /** The member's time when it answered, in unix milliseconds. Agents before 0.5.0 omit it. */
+  /** The member's time when it answered, in unix milliseconds. */
   clockMs: Type.Optional(amount),
   role: Type.Union([Type.Literal('primary'), Type.Literal('replica')]),
   voter: flag,
@@ -195,12 +195,12 @@ const memberReportSchema = Type.Object({
   /** It may have lost what it acknowledged (I8). */
   amnesiac: flag,
   /**
-   * Reported even while mysqld is down, but not by older agents. `lastPrimaryEpoch` is the last
+   * Reported even while mysqld is down. `lastPrimaryEpoch` is the last
    * epoch in which the member was the primary with this copy of the data.
    */
   disk: Type.Optional(Type.Object({ hasData: flag, lastPrimaryEpoch: countOrNull })),
   fenced: flag,
-  /** The user has fenced it. Absent from agents without manual fencing. */
+  /** The user has fenced it. */
   fencedByHand: Type.Optional(flag),
   /** The highest epoch promised. */
   promise: count,
@@ -212,7 +212,6 @@ const memberReportSchema = Type.Object({
   errant: textOrNull,
   /** The error at which its applier has stopped. It still receives and acknowledges. */
   applierStopped: Type.Optional(text),
-  /** Absent: the agent does not check logins. */
   logins: Type.Optional(loginReportSchema),
   /** The latest request to apply the relay log in spite of row conflicts. */
   forceApply: Type.Optional(forceApplyReportSchema),
@@ -227,15 +226,13 @@ const memberReportSchema = Type.Object({
    * so the pod does not show this. Absent if the agent has no such file.
    */
   restartRevision: Type.Optional(text),
-  /**
-   * The revision of the dynamic settings in use. Absent if the agent applies them only at a start.
-   */
+  /** The revision of the dynamic settings in use. */
   configRevision: Type.Optional(text),
-  /** Both revisions as in `ClusterConfig.online`. Absent from the agents of 0.4.0 and earlier. */
+  /** The revisions that the controller compares. In agents of 0.6.0, the two above can differ. */
   online: Type.Optional(Type.Object({ restartRevision: text, configRevision: text })),
   /**
    * The latest requested rebuild. Null if there is none, or if the agent has lost the request,
-   * which must then be repeated. Absent from agents that do not support request IDs.
+   * which must then be repeated.
    */
   rebuild: Type.Optional(orNull(rebuildSchema)),
   /**
@@ -255,7 +252,7 @@ const memberReportSchema = Type.Object({
   syncLatencyMs: Type.Optional(amount),
   /** The source of the clone that this member is taking, until the copy has replaced its data. */
   donor: Type.Optional(text),
-  /** Only from voters that are not the open primary, and not from agents that do not measure it. */
+  /** Only from voters that are not the open primary. */
   backlog: Type.Optional(backlogSchema),
   /** How long the last start of mysqld took. */
   startMs: Type.Optional(count),
@@ -273,7 +270,7 @@ const memberReportSchema = Type.Object({
   disconnections: Type.Optional(Type.Array(disconnectionSchema)),
   /** When the kernel last killed mysqld for lack of memory, in Unix milliseconds. */
   oomKilledAtMs: Type.Optional(count),
-  /** The agent's copy of `spec.sites`, or null. Absent: the agent does not support sites. */
+  /** The agent's copy of `spec.sites`, or null. */
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   /** Absent until the cluster log records that this cluster is one of two sites. */
   site: Type.Optional(siteReportSchema),
@@ -283,13 +280,12 @@ const memberReportSchema = Type.Object({
   link: Type.Optional(linkReportSchema),
   /** Only from an open primary that archives its binlog. */
   archive: Type.Optional(archiveReportSchema),
-  /** Absent: the agent cannot compare rows. */
   verify: Type.Optional(verifyReportSchema),
   /** Only from a primary that is read-only because of `spec.readOnly`. */
   readOnly: Type.Optional(readOnlyReportSchema),
   /** Only from the open primary of a cluster with `spec.initSql`. */
   initSql: Type.Optional(initSqlReportSchema),
-  /** Absent: the agent has just started, or is too old to measure its volume. */
+  /** Absent: the agent has just started. */
   volume: Type.Optional(volumeReportSchema),
   /** Only from promotable replicas that warm their buffer pools. */
   warmth: Type.Optional(warmthReportSchema),
@@ -298,7 +294,7 @@ const memberReportSchema = Type.Object({
   /** The same from the primary, once MySQL accepts it. */
   nextPasswordSet: Type.Optional(text),
   binlogEndpoint: Type.Optional(binlogEndpointReportSchema),
-  /** The certificates and the mode in use. Absent: the agent cannot reload certificates. */
+  /** The certificates and the mode in use. */
   tls: Type.Optional(
     Type.Object({
       revision: text,
@@ -311,7 +307,7 @@ const memberReportSchema = Type.Object({
   ),
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   capabilities: Type.Optional(Type.Array(text)),
-  /** Null: it has no restore. Absent: the agent cannot restore. */
+  /** Null: it has no restore. */
   restore: Type.Optional(orNull(restoreReportSchema)),
   /** The MySQL series of its mysqld, also while that is down. Absent: unknown. */
   series: Type.Optional(text),

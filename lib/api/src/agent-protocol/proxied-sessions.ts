@@ -23,7 +23,6 @@ const inspectAnswer = Type.Object({
       holds: textOrNull,
       /**
        * Its user variables, in hexadecimal. Null if there are too many.
-       * Agents before 0.4.0 omit it.
        */
       names: Type.Optional(orNull(Type.Array(Type.String()))),
     }),

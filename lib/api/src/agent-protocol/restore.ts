@@ -13,7 +13,7 @@ const storeSchema = Type.Unsafe<BackupStoreSpec>({ type: 'object' });
 /** It carries the contents of Secrets, so that no pod has to restart to mount them. */
 const sourceSchema = Type.Object({
   store: storeSchema,
-  /** With this, `store` is empty, so that an agent of 0.4.0 fails instead of reading the present. */
+  /** With this, `store` is empty. */
   past: Type.Optional(Type.Object({ store: storeSchema, asOf: text })),
   /** Added to a failure, and to the warnings of a restore to the end of the archive. */
   otherStores: Type.Optional(text),
@@ -105,7 +105,7 @@ const planAnswerSchema = Type.Object({
 
 const findRequestSchema = Type.Object({
   source: sourceSchema,
-  /** Absent with `table`, so that an agent of 0.1.0 refuses such a request. */
+  /** Absent with `table`. */
   match: Type.Optional(Type.String({ minLength: 1, maxLength: 1_000 })),
   table: Type.Optional(Type.Object({ schema: text, name: text })),
   /** With `table`: leaves out changes of fewer rows. */

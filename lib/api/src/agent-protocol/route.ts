@@ -20,7 +20,7 @@ export type RouteTarget = Infer<typeof targetSchema>;
  * ignores a line with a lower epoch than the previous one.
  */
 const routeSchema = Type.Object({
-  /** Epochs can be compared only within one ID. Agents before 0.3.0 do not send it. */
+  /** Epochs can be compared only within one ID. */
   clusterId: Type.Optional(text),
   epoch: count,
   /** Whether the primary accepts clients. */

@@ -129,7 +129,7 @@ export const siteReportSchema = Type.Object({
       gtids: text,
       exact: flag,
       heardAtMs: amountOrNull,
-      /** Absent without backups, and from an older agent. */
+      /** Absent without backups. */
       archive: Type.Optional(Type.Object({ gtids: textOrNull, error: textOrNull })),
     }),
   ),

@@ -20,10 +20,7 @@ export const UNDO_KINDS = ['delete', 'update', 'insert'] as const;
 /** The transactions that meet all the conditions. It needs `gtids`, or `table` and `period`. */
 const selectionSchema = Type.Object({
   gtids: Type.Optional(text),
-  /**
-   * Any of these tables. Agents of 0.4.0 reject a list, but would ignore `kinds` and `onlySelected`.
-   * A request with those therefore has a list, even an empty one.
-   */
+  /** Any of these tables. */
   table: Type.Optional(Type.Union([nameSchema, Type.Array(nameSchema)])),
   /** The transaction has updated any of these columns of `table`. */
   column: Type.Optional(Type.Union([text, Type.Array(text, { minItems: 1 })])),
@@ -48,7 +45,7 @@ const optionsSchema = Type.Object({
 /** The caller repeats the request until it gets a result. If it goes away, the work stops. */
 const requestSchema = Type.Object({
   id: Type.String({ minLength: 1, maxLength: 63 }),
-  /** Agents of 0.3.0 require it. A request with the next two omits it, so that they refuse. */
+  /** A single transaction, in place of the next two fields. */
   gtid: Type.Optional(Type.String({ pattern: GTID_PATTERN })),
   selection: Type.Optional(selectionSchema),
   options: Type.Optional(optionsSchema),

@@ -196,7 +196,6 @@ export const JOB_FAILURE_REASONS = Object.freeze({
   KeyInvalid: true,
   VolumeTooSmall: true,
   UnsupportedTables: true,
-  AgentTooOld: true,
   TimelineEnded: true,
   ForeignHistory: true,
   HistoryForked: true,

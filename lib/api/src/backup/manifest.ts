@@ -122,7 +122,7 @@ const verifiedSchema = Type.Object({
 export type PartedManifest = Static<typeof partedSchema>;
 export type BackupManifest = Static<typeof wholeSchema> | PartedManifest;
 /** What is known of a backup before its upload. */
-export type BackupDraft = Static<typeof draftSchema> & Pick<BackupManifest, 'formatVersion'>;
+export type BackupDraft = Static<typeof draftSchema> & Pick<PartedManifest, 'formatVersion'>;
 export type DataObject = Static<typeof objectSchema>;
 export type FileList = Static<typeof fileListSchema>;
 export type BackupVerified = Static<typeof verifiedSchema>;

@@ -3,38 +3,25 @@
  * online, except those of `forbidden-variables.ts` and `restart-variables.ts`.
  * `test/long/settings/online-settings.test.ts` compares the lists with the real servers.
  *
- * Never edit a released list. The revisions of running pods are digests of the settings outside it,
- * so a change would restart them. A further list needs further revisions.
+ * Do not edit the list. The revisions of running pods are digests of the settings outside it, so a
+ * change would restart them.
  */
 
-/** What the agents of 0.4.0 and earlier apply. */
-export const FIRST_DYNAMIC_VARIABLES: ReadonlySet<string> = namesIn(`
-  binlog_cache_size binlog_expire_logs_seconds bulk_insert_buffer_size connect_timeout
-  cte_max_recursion_depth eq_range_index_dive_limit general_log group_concat_max_len
-  innodb_io_capacity innodb_lock_wait_timeout innodb_lru_scan_depth innodb_max_dirty_pages_pct
-  innodb_old_blocks_time innodb_online_alter_log_max_size innodb_print_all_deadlocks
-  innodb_stats_persistent_sample_pages innodb_thread_concurrency interactive_timeout
-  join_buffer_size lock_wait_timeout log_queries_not_using_indexes log_slow_admin_statements
-  log_slow_extra log_slow_replica_statements log_throttle_queries_not_using_indexes long_query_time
-  max_allowed_packet max_connect_errors max_connections max_execution_time max_heap_table_size
-  max_join_size max_prepared_stmt_count max_sort_length max_user_connections min_examined_row_limit
-  net_read_timeout net_retry_count net_write_timeout optimizer_prune_level read_buffer_size
-  read_rnd_buffer_size slow_launch_time slow_query_log sort_buffer_size sql_mode tmp_table_size
-  transaction_isolation transaction_prealloc_size wait_timeout`);
-
-/** Added in 0.5.0. */
-const FURTHER = namesIn(`
+export const DYNAMIC_VARIABLES: ReadonlySet<string> = new Set(
+  `
   activate_all_roles_on_login activate_mandatory_roles auto_increment_increment
-  auto_increment_offset autocommit automatic_sp_privileges big_tables binlog_row_metadata
+  auto_increment_offset autocommit automatic_sp_privileges big_tables binlog_cache_size
+  binlog_expire_logs_seconds binlog_row_metadata bulk_insert_buffer_size
   clone_autotune_concurrency clone_buffer_size clone_ddl_timeout clone_delay_after_data_drop
   clone_donor_timeout_after_network_failure clone_enable_compression clone_max_concurrency
   clone_max_data_bandwidth clone_max_network_bandwidth completion_type concurrent_insert
-  connection_memory_chunk_size connection_memory_limit connection_memory_status_limit
-  delay_key_write delayed_insert_limit delayed_insert_timeout delayed_queue_size
-  enable_secondary_engine_statistics end_markers_in_json explain_format explain_json_format_version
-  explicit_defaults_for_timestamp ft_boolean_syntax generated_random_password_length
+  connect_timeout connection_memory_chunk_size connection_memory_limit
+  connection_memory_status_limit cte_max_recursion_depth delay_key_write delayed_insert_limit
+  delayed_insert_timeout delayed_queue_size enable_secondary_engine_statistics
+  end_markers_in_json eq_range_index_dive_limit explain_format explain_json_format_version
+  explicit_defaults_for_timestamp ft_boolean_syntax general_log generated_random_password_length
   global_connection_memory_limit global_connection_memory_status_limit
-  global_connection_memory_tracking histogram_generation_max_mem_size
+  global_connection_memory_tracking group_concat_max_len histogram_generation_max_mem_size
   information_schema_stats_expiry innodb_adaptive_flushing innodb_adaptive_flushing_lwm
   innodb_adaptive_hash_index innodb_adaptive_max_sleep_delay innodb_api_bk_commit_interval
   innodb_api_trx_level innodb_autoextend_increment innodb_buffer_pool_dump_at_shutdown
@@ -45,36 +32,41 @@ const FURTHER = namesIn(`
   innodb_disable_sort_file_cache innodb_file_per_table innodb_fill_factor innodb_flush_neighbors
   innodb_flush_sync innodb_flushing_avg_loops innodb_fsync_threshold innodb_ft_enable_diag_print
   innodb_ft_num_word_optimize innodb_ft_result_cache_limit innodb_idle_flush_pct
-  innodb_io_capacity_max innodb_log_spin_cpu_abs_lwm innodb_log_spin_cpu_pct_hwm
-  innodb_log_wait_for_flush_spin_hwm innodb_max_undo_log_size innodb_old_blocks_pct
-  innodb_optimize_fulltext_only innodb_print_ddl_logs innodb_purge_batch_size
+  innodb_io_capacity innodb_io_capacity_max innodb_lock_wait_timeout innodb_log_spin_cpu_abs_lwm
+  innodb_log_spin_cpu_pct_hwm innodb_log_wait_for_flush_spin_hwm innodb_lru_scan_depth
+  innodb_max_dirty_pages_pct innodb_max_undo_log_size innodb_old_blocks_pct
+  innodb_old_blocks_time innodb_online_alter_log_max_size innodb_optimize_fulltext_only
+  innodb_print_all_deadlocks innodb_print_ddl_logs innodb_purge_batch_size
   innodb_purge_rseg_truncate_frequency innodb_random_read_ahead innodb_read_ahead_threshold
   innodb_segment_reserve_factor innodb_spin_wait_delay innodb_spin_wait_pause_multiplier
   innodb_stats_auto_recalc innodb_stats_include_delete_marked innodb_stats_method
-  innodb_stats_on_metadata innodb_stats_persistent innodb_stats_transient_sample_pages
-  innodb_status_output innodb_status_output_locks innodb_sync_spin_loops innodb_table_locks
-  innodb_thread_sleep_delay innodb_undo_log_truncate internal_tmp_mem_storage_engine
+  innodb_stats_on_metadata innodb_stats_persistent innodb_stats_persistent_sample_pages
+  innodb_stats_transient_sample_pages innodb_status_output innodb_status_output_locks
+  innodb_sync_spin_loops innodb_table_locks innodb_thread_concurrency innodb_thread_sleep_delay
+  innodb_undo_log_truncate interactive_timeout internal_tmp_mem_storage_engine join_buffer_size
   keep_files_on_create key_cache_age_threshold key_cache_block_size key_cache_division_limit
-  local_infile log_bin_trust_function_creators log_statements_unsafe_for_binlog low_priority_updates
-  max_delayed_threads max_error_count max_length_for_sort_data max_seeks_for_key
-  max_sp_recursion_depth myisam_data_pointer_size myisam_max_sort_file_size myisam_sort_buffer_size
-  myisam_stats_method myisam_use_mmap net_buffer_length old_alter_table optimizer_max_subgraph_pairs
-  optimizer_search_depth optimizer_switch optimizer_trace optimizer_trace_features
-  optimizer_trace_limit optimizer_trace_max_mem_size optimizer_trace_offset parser_max_mem_size
-  performance_schema_max_digest_sample_age preload_buffer_size print_identified_with_as_hex
-  profiling_history_size query_prealloc_size range_optimizer_max_mem_size regexp_stack_limit
+  local_infile lock_wait_timeout log_bin_trust_function_creators log_queries_not_using_indexes
+  log_slow_admin_statements log_slow_extra log_slow_replica_statements
+  log_statements_unsafe_for_binlog log_throttle_queries_not_using_indexes long_query_time
+  low_priority_updates max_allowed_packet max_connect_errors max_connections max_delayed_threads
+  max_error_count max_execution_time max_heap_table_size max_join_size max_length_for_sort_data
+  max_prepared_stmt_count max_seeks_for_key max_sort_length max_sp_recursion_depth
+  max_user_connections min_examined_row_limit myisam_data_pointer_size myisam_max_sort_file_size
+  myisam_sort_buffer_size myisam_stats_method myisam_use_mmap net_buffer_length net_read_timeout
+  net_retry_count net_write_timeout old_alter_table optimizer_max_subgraph_pairs
+  optimizer_prune_level optimizer_search_depth optimizer_switch optimizer_trace
+  optimizer_trace_features optimizer_trace_limit optimizer_trace_max_mem_size
+  optimizer_trace_offset parser_max_mem_size performance_schema_max_digest_sample_age
+  preload_buffer_size print_identified_with_as_hex profiling_history_size query_prealloc_size
+  range_optimizer_max_mem_size read_buffer_size read_rnd_buffer_size regexp_stack_limit
   regexp_time_limit secondary_engine_cost_threshold select_into_buffer_size select_into_disk_sync
   select_into_disk_sync_delay set_operations_buffer_size show_create_table_verbosity
-  show_gipk_in_create_table_and_information_schema sql_generate_invisible_primary_key
-  sql_require_primary_key stored_program_cache table_definition_cache
-  table_encryption_privilege_check table_open_cache_triggers temptable_max_mmap thread_cache_size
-  transaction_alloc_block_size updatable_views_with_limit windowing_use_high_precision`);
-
-export const DYNAMIC_VARIABLES: ReadonlySet<string> = new Set([
-  ...FIRST_DYNAMIC_VARIABLES,
-  ...FURTHER,
-]);
-
-function namesIn(text: string): ReadonlySet<string> {
-  return new Set(text.trim().split(/\s+/));
-}
+  show_gipk_in_create_table_and_information_schema slow_launch_time slow_query_log
+  sort_buffer_size sql_generate_invisible_primary_key sql_mode sql_require_primary_key
+  stored_program_cache table_definition_cache table_encryption_privilege_check
+  table_open_cache_triggers temptable_max_mmap thread_cache_size tmp_table_size
+  transaction_alloc_block_size transaction_isolation transaction_prealloc_size
+  updatable_views_with_limit wait_timeout windowing_use_high_precision`
+    .trim()
+    .split(/\s+/),
+);

@@ -1,8 +1,8 @@
 /** Separates the settings that are applied with SET GLOBAL from those that need a restart. */
 import type { ConfigValue } from '../v1/values.ts';
-import { DYNAMIC_VARIABLES, FIRST_DYNAMIC_VARIABLES } from './dynamic-variable-names.ts';
+import { DYNAMIC_VARIABLES } from './dynamic-variable-names.ts';
 import { KNOWN_VARIABLES } from './known-variables.ts';
-import { readVariableName, type VariableName } from './variable-name.ts';
+import { readVariableName } from './variable-name.ts';
 import { configText, wholeNumber } from './variable-value.ts';
 
 export { DYNAMIC_VARIABLES };
@@ -17,25 +17,10 @@ export interface SplitConfig {
 
 /** Splits settings by whether they need a restart. */
 export function splitConfig(config: Config): SplitConfig {
-  return split(
-    config,
-    ({ modern, prefixes }) =>
-      prefixes.every((it) => it === 'loose') && DYNAMIC_VARIABLES.has(modern),
-  );
-}
-
-/** As the agents of 0.4.0 and earlier split them. */
-export function splitConfigAsOldAgent(config: Config): SplitConfig {
-  return split(
-    config,
-    ({ modern, prefixes }) => prefixes.length === 0 && FIRST_DYNAMIC_VARIABLES.has(modern),
-  );
-}
-
-function split(config: Config, appliesOnline: (name: VariableName) => boolean): SplitConfig {
   const entries = Object.entries(config).map(([written, value]) => {
-    const name = readVariableName(written);
-    return { written, modern: name.modern, value, isDynamic: appliesOnline(name) };
+    const { modern, prefixes } = readVariableName(written);
+    const isDynamic = prefixes.every((it) => it === 'loose') && DYNAMIC_VARIABLES.has(modern);
+    return { written, modern, value, isDynamic };
   });
   const dynamic = entries
     .filter(({ isDynamic }) => isDynamic)

@@ -78,7 +78,7 @@ function storeField(
   };
 }
 
-/** The message is written here, because earlier agents do not know the command. */
+/** The message is written here, because the archiver does not know the namespace and the name that the command needs. */
 function foreignHistory(input: ArchiveStatusInput): Omit<ConditionDraft, 'type'> | null {
   const report = input.reports.get(input.primary ?? '');
   if (report?.archive?.problem?.reason !== FOREIGN_HISTORY) return null;

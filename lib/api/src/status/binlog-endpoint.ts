@@ -3,7 +3,6 @@ import type {
   BinlogConsumerReport,
   BinlogEndpointReport,
 } from '../agent-protocol/binlog-endpoint.ts';
-import { membersLacking } from '../agent-protocol/capabilities.ts';
 import type { BinlogConsumerStatus } from '../v1/binlog-consumers.ts';
 import type { MysqlCluster, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { rfc3339 } from './last-failover.ts';
@@ -12,7 +11,6 @@ import type { ClusterView, ConditionDraft } from './view.ts';
 export const BINLOG_REASONS = Object.freeze({
   listening: 'Listening',
   notListening: 'NotListening',
-  agentTooOld: 'AgentTooOld',
   noPrimary: 'NoPrimary',
   starting: 'EndpointStarting',
   standby: 'Standby',
@@ -51,7 +49,7 @@ export function binlogStatus(input: BinlogStatusInput): {
 }
 
 function conditionOf(
-  { view, cluster, role }: BinlogStatusInput,
+  { view, role }: BinlogStatusInput,
   report: BinlogEndpointReport | undefined,
 ): Omit<ConditionDraft, 'type'> {
   const condition = (status: ConditionDraft['status'], reason: string, message: string) => ({
@@ -66,12 +64,6 @@ function conditionOf(
       R.notListening,
       `The binlog endpoint of ${primary} is not listening: ${report.error}`,
     );
-  const reporting = view.declaredVoters.filter((name) => view.members.get(name));
-  const older = membersLacking('binlog-endpoint-v1', reporting, (name) => view.members.get(name));
-  if (older.length > 0) {
-    const message = `There is no binlog endpoint while one of these members is the primary, because they run an older agent: ${older.join(', ')}. Restart them with "radondb restart ${cluster.metadata.name}".`;
-    return condition('False', R.agentTooOld, message);
-  }
   if (role === 'standby')
     return condition(
       'False',

@@ -8,10 +8,8 @@ const EMPTIED = 'TablesEmptied';
 export const TABLE_ENGINE_TYPES: readonly string[] = [EMPTIED, 'TablesNotInnodb'];
 
 /** A converted table stays empty on a replica, and clones and backups then copy it unnoticed. */
-export const TABLE_ENGINE_ADVICE =
+const TABLE_ENGINE_ADVICE =
   'Do not run ALTER TABLE or rebuild a member, which can lose the rows, before you have followed docs/guides/table-engines.md.';
-/** Agents up to 0.5.0 advise ALTER TABLE. */
-const OLD_ADVICE = / Applications lose them too if it becomes the primary\..*$/s;
 
 export function describeDisabledEngines(tables: string): string {
   return `These tables use a disabled storage engine, so clones and backups lack their rows: ${escapeControls(tables)}.`;
@@ -25,8 +23,7 @@ export function tableEngineConditions(view: ClusterView, cluster: MysqlCluster):
     let found: Finding | undefined;
     for (const { member, findings } of reports)
       for (found of findings.filter((it) => it.type === type)) {
-        const text = found.message.replace(OLD_ADVICE, '');
-        membersOf.getOrInsert(text, []).push(member);
+        membersOf.getOrInsert(found.message, []).push(member);
       }
     if (found === undefined) return [];
     const sentences = [

@@ -117,7 +117,7 @@ function durationOrNever(text: string): number {
   return new RegExp(DURATION_PATTERN).test(text) ? parseDurationMs(text) : Number.POSITIVE_INFINITY;
 }
 
-/** The error at which a replica's applier has stopped. Older agents report only `lastError`. */
+/** The error at which a replica's applier has stopped. */
 export function applierErrorOf({ applierStopped, mysql, role }: MemberReport): string | null {
   if (mysql === null || role === 'primary') return null;
   return applierStopped ?? (mysql.sqlRunning ? null : mysql.lastError);

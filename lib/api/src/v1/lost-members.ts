@@ -1,4 +1,4 @@
-import { type Static, Type } from 'typebox';
+import { Type } from 'typebox';
 import { closed, rules } from './structural.ts';
 import { DURATION_PATTERN } from './values.ts';
 
@@ -37,5 +37,3 @@ export const replaceLostMembersSchema = Type.Object(
       'Replacement of members whose local volume is on a node that was deleted or tainted out-of-service.',
   },
 );
-
-export type ReplaceLostMembers = Static<typeof replaceLostMembersSchema>;

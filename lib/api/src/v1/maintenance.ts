@@ -51,7 +51,7 @@ export const maintenanceStatusSchema = Type.Object(
     pendingSince: text('Since when changes have been pending (RFC 3339).'),
     image: text('The newer patch that autoUpdate uses in place of spec.mysql.image.'),
     credentialsRevision: text(
-      'Changes when a new application password requires a restart, as it does with older agents.',
+      'The digest of the application credentials in the revision of the pods.',
     ),
   },
   { description: 'Set with spec.maintenance.' },

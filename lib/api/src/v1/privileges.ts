@@ -44,7 +44,7 @@ export const COLUMN_PRIVILEGES: readonly string[] = ['SELECT', 'INSERT', 'UPDATE
 export const KILL_SESSION = 'KILL_SESSION';
 
 /**
- * How `spec.administrator` is sent to an agent; `spec.grants` cannot name it. An older agent
+ * How `spec.administrator` is sent to an agent; `spec.grants` cannot name it. An unsupported agent
  * refuses an unknown privilege, whereas it would ignore an unknown field.
  */
 export const ADMINISTRATOR = 'ADMINISTRATOR';

@@ -1,13 +1,11 @@
-/** A data directory as a tar stream, and back. */
-import { createReadStream } from 'node:fs';
+/** Lists a data directory, and unpacks the single tar stream of backup format 1. */
 import { type FileHandle, lstat, mkdir, open, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { messageOf } from '@radondb/runtime';
-import { extract, type Header, type Pack, pack } from 'tar-stream';
+import { extract, type Header, type Pack } from 'tar-stream';
 import { BackupError } from '../errors.ts';
 import type { Chunks } from '../store/store.ts';
 
-const READ_BYTES = 1024 ** 2;
 const BLOCK_BYTES = 4096;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
 /** Marks a file whose zero blocks are holes. `tar` ignores this pax keyword without a warning. */
@@ -46,33 +44,6 @@ export async function listData(folder: string, below = ''): Promise<readonly Dat
     } else throw new Error(`Cannot back up ${path}: it is neither a file nor a folder`);
   }
   return entries;
-}
-
-export async function* packData(folder: string, entries: readonly DataEntry[]): Chunks {
-  const archive = pack();
-  const add = async ({ path: name, isFolder, bytes, diskBytes }: DataEntry): Promise<void> => {
-    if (isFolder) return void archive.entry({ name, type: 'directory', mode: 0o750 });
-    const pax = diskBytes < bytes ? SPARSE : null;
-    const sink = archive.entry({ name, type: 'file', size: bytes, mode: 0o640, pax });
-    const file = createReadStream(join(folder, name), { highWaterMark: READ_BYTES });
-    await feed(file, sink);
-  };
-  let failure: unknown = null;
-  const packing = (async () => {
-    for (const entry of entries) await add(entry);
-    archive.finalize();
-  })().catch((error: unknown) => {
-    failure = error;
-    archive.destroy(error as Error);
-  });
-  try {
-    yield* archive as Chunks;
-  } catch (error) {
-    await packing;
-    throw failure ?? error;
-  } finally {
-    archive.destroy();
-  }
 }
 
 /**

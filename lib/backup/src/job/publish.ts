@@ -12,6 +12,8 @@ import { type UploadOrder, upload } from './upload.ts';
 const SETTLE_PATIENCE_MS = 10 * 60_000;
 const SETTLE_PAUSE_MS = 250;
 
+type Content = Pick<BackupManifest, 'donor' | 'gtids'>;
+
 export interface Publication extends UploadOrder {
   readonly source: Pick<BackupSource, 'check'>;
   readonly kept?: KeptCopy | undefined;
@@ -40,7 +42,7 @@ export async function publish(job: Job, publication: Publication): Promise<Backu
 
 export async function isSettled(
   job: Job,
-  { source, manifest }: Pick<Publication, 'source' | 'manifest'>,
+  { source, manifest }: Pick<Publication, 'source'> & { readonly manifest: Content },
 ): Promise<boolean> {
   job.report({ phase: 'Settling', message: 'Waiting until all transactions are acknowledged' });
   for (const deadline = performance.now() + SETTLE_PATIENCE_MS; performance.now() < deadline;) {

@@ -166,7 +166,7 @@ async function prune({ store, timeline, signal }: Job, covered: GtidSet): Promis
   await deleteSegmentsWithin(store, folder, covered, { signal, writer: marker?.writer });
 }
 
-/** Ended timelines and those of older agents have no archiver that would index them. */
+/** Ended timelines have no archiver that would index them. */
 async function updateIndexes({ store, timeline, signal, report }: Job): Promise<void> {
   report({ phase: 'Deleting', message: 'Updating the index of the binlog archive' });
   for (const it of await listTimelines(store, timeline, { signal }))

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import {
   BACKUP_FILES,
+  BACKUP_FORMAT_VERSION,
   type BackupDraft,
   type BackupManifest,
   backupFolder,
@@ -87,7 +88,7 @@ async function attemptBackup(
   try {
     if (manifest === undefined) {
       manifest = await takeCopy(job, task, parts, folder);
-      if (manifest.formatVersion > 1) kept.keep(manifest);
+      kept.keep(manifest);
     }
     const order = { folder, manifest, recipients, maxBytesPerSecond, kept };
     const published = await publish(job, { ...order, source: parts.source });
@@ -129,7 +130,7 @@ async function takeCopy(
   job.report({ phase: 'Preparing', message: 'Recovering the clone' });
   const { gtids, version } = await prepareCopy(place, { folder, settings, signal });
   return {
-    formatVersion: (donor.format ?? 1) >= 2 ? 2 : 1,
+    formatVersion: BACKUP_FORMAT_VERSION,
     // B2: every clone has keys of its own.
     id: `${startedAt.replaceAll(/[-:]|\.\d+/g, '')}-${randomBytes(4).toString('hex')}`,
     timeline,

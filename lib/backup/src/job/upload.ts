@@ -1,16 +1,14 @@
-/** Uploads the files of a prepared copy: in parts, or as one object for older agents. */
+/** Uploads the files of a prepared copy in parts. */
 import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  BACKUP_FILES,
   type BackupDraft,
-  type BackupManifest,
   backupFolder,
   type DataObject,
   type PartedManifest,
 } from '@radondb/api/backup';
 import { encodeObject, measure } from '../backups/codec.ts';
-import { type DataEntry, listData, packData } from '../backups/data-archive.ts';
+import { type DataEntry, listData } from '../backups/data-archive.ts';
 import { inParallel } from '../backups/in-parallel.ts';
 import { asJson } from '../backups/marks.ts';
 import { layOut, packRange } from '../backups/tar-ranges.ts';
@@ -24,8 +22,6 @@ const MIB = 1024 ** 2;
 const MIN_PART_BYTES = 32 * MIB;
 /** The primary lists all backups every minute. With six in transfer, a kill loses at most 7.5 %. */
 const MAX_PARTS = 80;
-/** A tar header, a pax header and padding. */
-const BYTES_PER_ENTRY = 2_048;
 
 export interface UploadOrder {
   readonly folder: string;
@@ -39,21 +35,14 @@ export interface UploadOrder {
 }
 
 /** Resolves to the manifest, which it does not store. */
-export async function upload(job: Job, order: UploadOrder): Promise<BackupManifest> {
+export async function upload(job: Job, order: UploadOrder): Promise<PartedManifest> {
   const { folder, manifest, recipients = [] } = order;
   const entries = await listData(folder);
   const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
   const diskBytes = entries.reduce((sum, entry) => sum + entry.diskBytes, 0);
   const sizes = { bytes, diskBytes, recipients: [...recipients] };
-  const sender = senderOf(job, order, bytes);
-  if (manifest.formatVersion === 2) {
-    const stored = await uploadParts(job, order, entries, sender);
-    return { ...manifest, formatVersion: 2, data: { ...sizes, ...stored } };
-  }
-  const file = recipients.length === 0 ? BACKUP_FILES.data : BACKUP_FILES.encryptedData;
-  const call = { signal: job.signal, maxBytes: bytes + entries.length * BYTES_PER_ENTRY };
-  const stored = await sender.put(file, sender.counted(packData(folder, entries)), call);
-  return { ...manifest, formatVersion: 1, data: { ...sizes, ...stored, file } };
+  const stored = await uploadParts(job, order, entries, senderOf(job, order, bytes));
+  return { ...manifest, data: { ...sizes, ...stored } };
 }
 
 async function uploadParts(

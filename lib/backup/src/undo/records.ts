@@ -31,7 +31,7 @@ const COLUMNS = {
 /** One query also answers for the GTIDs that follow, because the log asks for them in order. */
 const WINDOW = 100;
 const DIGESTS_PER_QUERY = 5_000;
-/** A partial undo adds a second row with this prefix. A new column would break the INSERT of 0.3.0. */
+/** A partial undo adds a second row with this prefix. Existing tables have no column for it. */
 const PARTIAL = 'partial:';
 
 const literals = (texts: readonly string[]): string => texts.map((it) => textLiteral(it)).join();

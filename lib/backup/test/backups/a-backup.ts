@@ -5,6 +5,7 @@ import { publish } from '../../src/job/publish.ts';
 import { VolumeStore } from '../../src/store/volume-store.ts';
 import { TIMELINE } from '../archiver/an-archive.ts';
 import { aFolder } from './chunks.ts';
+import { storeInFormat1 } from './format-1.ts';
 
 export const HOUR_MS = 3_600_000;
 
@@ -46,14 +47,28 @@ export function aManifest(last: number, hoursAgo = 0) {
   };
 }
 
-/** @param verdicts what the primary answers, in turn */
-export async function storeBackup(t, job, manifest, verdicts = ['settled']) {
+async function aDataFolder(t) {
   const folder = await aFolder(t);
   await writeFile(join(folder, 'mysql.ibd'), 'pages');
+  return folder;
+}
+
+/** It has format 1, whose single data object has a name that a test can predict. */
+export async function storeBackup(t, job, manifest) {
+  return await storeInFormat1(job, await aDataFolder(t), manifest);
+}
+
+/** Stores a backup as a Job does. @param verdicts what the primary answers, in turn */
+export async function publishBackup(t, job, manifest, verdicts = ['settled']) {
+  const folder = await aDataFolder(t);
   const check = async () => {
     const verdict = verdicts.shift();
     job.calls.push(verdict);
     return { verdict, donorNeeded: false };
   };
-  return await publish(job, { folder, manifest, source: { check } });
+  return await publish(job, {
+    folder,
+    manifest: { ...manifest, formatVersion: 2 },
+    source: { check },
+  });
 }

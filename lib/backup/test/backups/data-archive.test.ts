@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdir, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { pack } from 'tar-stream';
-import { listData, packData, unpackData } from '../../src/backups/data-archive.ts';
+import { unpackData } from '../../src/backups/data-archive.ts';
 import { aFolder, collect, inChunks } from './chunks.ts';
+import { packData } from './format-1.ts';
 
 async function aDataFolder(t, names) {
   const folder = await aFolder(t);
@@ -22,7 +23,7 @@ test('the data is restored exactly, without the identity, keys and logs of the s
   const source = await aDataFolder(t, [...kept, ...own]);
   await mkdir(join(source, 'empty_schema'));
   const target = await aFolder(t);
-  await unpackData(packData(source, await listData(source)), target);
+  await unpackData(packData(source), target);
   const folders = ['#innodb_redo', 'binlog', 'empty_schema', 'shop'];
   assert.deepEqual(
     (await readdir(target, { recursive: true })).sort(),
@@ -41,7 +42,7 @@ test('a sparse file keeps its holes, and a file of written zeros gets none', asy
   await file.truncate(4 * 1024 ** 2);
   await file.close();
   await writeFile(join(source, 'zeros.ibd'), Buffer.alloc(1024 ** 2));
-  const tar = await collect(packData(source, await listData(source)));
+  const tar = await collect(packData(source));
   await unpackData(inChunks(tar, 10_001), target);
   for (const name of ['sparse.ibd', 'zeros.ibd']) {
     const [before, after] = [join(source, name), join(target, name)];
@@ -69,7 +70,7 @@ test('links, paths that leave the folder and a truncated archive are refused', a
   }
   assert.deepEqual(await readdir(root, { recursive: true }), ['data']);
   const source = await aDataFolder(t, ['a.ibd']);
-  const tar = await collect(packData(source, await listData(source)));
+  const tar = await collect(packData(source));
   await assert.rejects(unpackData(inChunks(tar.subarray(0, 9_000)), join(root, 'data')), {
     code: 'BackupDamaged',
   });
@@ -77,8 +78,7 @@ test('links, paths that leave the folder and a truncated archive are refused', a
 
 test('a failure of the source reaches the caller, even after the last entry', async (t) => {
   const source = await aDataFolder(t, ['a.ibd', 'b.ibd']);
-  const entries = await listData(source);
-  const tar = await collect(packData(source, entries));
+  const tar = await collect(packData(source));
   const failure = new Error('wrong digest');
   for (const end of [9_000, tar.length]) {
     async function* failing() {
@@ -87,6 +87,4 @@ test('a failure of the source reaches the caller, even after the last entry', as
     }
     await assert.rejects(unpackData(failing(), await aFolder(t)), failure);
   }
-  await rm(join(source, 'b.ibd'));
-  await assert.rejects(collect(packData(source, entries)), { code: 'ENOENT' });
 });

@@ -11,7 +11,7 @@ import { listBackups, readBackup } from '../../src/backups/catalog.ts';
 import { withHold } from '../../src/backups/hold.ts';
 import { deleteBackup } from '../../src/job/delete-backup.ts';
 import { trackProgress } from '../../src/job/progress.ts';
-import { aJob, aManifest, idOf, storeBackup } from './a-backup.ts';
+import { aJob, aManifest, idOf, publishBackup, storeBackup } from './a-backup.ts';
 
 const OLD = '11111111-1111-1111-1111-111111111111';
 const NEW = '22222222-2222-2222-2222-222222222222';
@@ -29,27 +29,30 @@ test('B1: a clone is settled, pending or void according to the watermark', () =>
 
 test('B1, B2: nothing is stored before the clone is settled, and the manifest comes last', async (t) => {
   const job = await aJob(t);
-  await storeBackup(t, job, aManifest(5), ['pending', 'settled']);
-  const writes = ['put started.json', 'put data.tar.zst', 'put manifest.json'];
-  assert.deepEqual(job.calls, ['pending', 'settled', ...writes]);
+  await publishBackup(t, job, aManifest(5), ['pending', 'settled']);
+  const upload = ['put upload', 'put files', 'put data', 'delete upload'];
+  assert.deepEqual(
+    job.calls.map((it) => it.replace(/[-.].*/, '')),
+    ['pending', 'settled', 'put started', ...upload, 'put manifest'],
+  );
 });
 
 test('B1: a clone with a discarded transaction is never published', async (t) => {
   const job = await aJob(t);
-  assert.equal(await storeBackup(t, job, aManifest(5), ['pending', 'void']), null);
+  assert.equal(await publishBackup(t, job, aManifest(5), ['pending', 'void']), null);
   assert.deepEqual(await Array.fromAsync(job.store.list('')), []);
 });
 
 test('B2: wherever storing or deleting is interrupted, no manifest lacks its data', async (t) => {
-  for (let steps = 0; steps <= 6; steps += 1) {
+  for (let steps = 0; steps <= 10; steps += 1) {
     const job = await aJob(t);
     let left = steps;
     job.hooks.before = async () => assert.ok(left-- > 0, 'killed');
-    await storeBackup(t, job, aManifest(5))
+    await publishBackup(t, job, aManifest(5))
       .then(() => deleteBackup(job, idOf(5), false))
       .catch((error) => assert.equal(error.message, 'killed'));
     const { backups, unusable } = await catalogOf(job);
-    assert.deepEqual([backups.length, unusable], [steps === 3 ? 1 : 0, []], `after ${steps} steps`);
+    assert.deepEqual([backups.length, unusable], [steps === 6 ? 1 : 0, []], `after ${steps} steps`);
   }
 });
 

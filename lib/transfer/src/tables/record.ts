@@ -12,8 +12,6 @@ import type { Staged } from './placement.ts';
 import type { Wanted } from './wanted.ts';
 
 export const RECORD_FORMAT = 1;
-/** The account may not use the table, because the member's agent is older than 0.5.0. */
-const DENIED = 1142;
 const NO_SUCH_TABLE = 1146;
 
 export interface Request {
@@ -102,18 +100,15 @@ export async function begin(record: RestoreRecord, request: Request): Promise<vo
   await record.write({ ...cleared, request, state: NEW_STATE });
 }
 
-/** Null if the agent does not allow it. @param session of the account `radondb_restore` */
-export async function openRecord(session: ByteConnection): Promise<RestoreRecord | null> {
+/** @param session of the account `radondb_restore` */
+export async function openRecord(session: ByteConnection): Promise<RestoreRecord> {
   const record = storedRecord(session);
-  const found = await record.read('request').catch((error: unknown) => {
-    if (!isRejection(error) || error.errno !== DENIED) throw error;
-    return null;
-  });
-  if ((found?.request?.value.format ?? RECORD_FORMAT) > RECORD_FORMAT)
+  const found = await record.read('request');
+  if ((found.request?.value.format ?? RECORD_FORMAT) > RECORD_FORMAT)
     throw new NotDoneError(
       'A newer release has restored tables in this cluster. Upgrade this command',
     );
-  return found === null ? null : record;
+  return record;
 }
 
 export function storedRecord(session: ByteConnection): RestoreRecord {

@@ -114,10 +114,6 @@ export class Transfer {
         ),
       );
     };
-    if ((await scratch.value('SELECT @@event_scheduler')) !== 'DISABLED')
-      this.#warnings.push(
-        'Scheduled events could run in the scratch cluster, and may have changed the restored rows. Upgrade the agent image of the operator.',
-      );
     await scratch.run(
       'SET show_gipk_in_create_table_and_information_schema = 1, information_schema_stats_expiry = 0',
     );

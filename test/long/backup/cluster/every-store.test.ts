@@ -1,16 +1,9 @@
-/** A point-in-time restore from each kind of store, and a switch of the store under an old agent. */
+/** A point-in-time restore from each kind of store. */
 import assert from 'node:assert/strict';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
-import { pino } from 'pino';
 import { withAccess } from '../../../../cli/src/kube/with-access.ts';
-import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
-import { CURRENT_ROOT, releasedRoot } from '../../../compatibility/released.ts';
-import { pidOf } from '../../../compatibility/upgrade-cluster.ts';
 import { startAzurite, startFakeGcs } from '../../../support/backup/cloud-stores.ts';
 import { startMinio, withoutMinio } from '../../../support/backup/minio.ts';
 import { findArchived, startWithBackup } from '../../../support/backup/restore-demo.ts';
@@ -30,10 +23,9 @@ async function startS3() {
   return { settings, credentials, stop };
 }
 
-async function aCluster(t, root = CURRENT_ROOT) {
+async function aCluster(t) {
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   t.after(() => demo.close());
-  demo.main = join(root, 'cli/src/main.ts');
   await startWithBackup(demo, { replicas: 1 });
   return demo;
 }
@@ -88,49 +80,4 @@ describe('stores', { skip: 'reason' in found ? found.reason : withoutMinio }, ()
       assert.deepEqual(Object.keys(spec.backup.store), [kind]);
     });
   }
-
-  it('does no harm to a member whose agent does not know the new store', async (t) => {
-    const server = await startAzurite();
-    t.after(() => server.stop());
-    const demo = await aCluster(t, await releasedRoot());
-    // Only the control plane is upgraded, so the member restarts with the released agent again.
-    const folder = join(demo.folder, 'current');
-    await mkdir(folder);
-    const { controlPlane } = await preparePrograms(folder, pino({ level: 'silent' }));
-    const program = join(demo.data, 'programs/control-plane.mjs');
-    const released = await readFile(program);
-    await writeFile(
-      program,
-      `process.argv[process.argv.indexOf('--manifests') + 1] = ${JSON.stringify(join(CURRENT_ROOT, 'manifests'))};
-       await import(${JSON.stringify(pathToFileURL(controlPlane))});`,
-    );
-    process.kill(await pidOf(program), 'SIGKILL');
-    const isSwitched = () =>
-      switchStore(demo, server).then(
-        () => true,
-        () => false,
-      );
-    await demo.eventually('the current control plane', isSwitched);
-    await writeFile(program, released);
-    demo.main = join(CURRENT_ROOT, 'cli/src/main.ts');
-    const isReported = async () => /either s3 or volume/.test((await archiving(demo)).message);
-    await demo.eventually('the failure of the old archiver', isReported, 240_000);
-    assert.equal((await archiving(demo)).status, 'False');
-    await demo.whole();
-    await demo.sql('INSERT INTO t VALUES (2)');
-
-    await demo.ok('down');
-    await demo.ok(
-      'up',
-      '--detach',
-      '--timeout',
-      '180s',
-      '--file',
-      join(demo.folder, 'cluster.yaml'),
-    );
-    await backUpToNewStore(demo);
-    assert.equal(await demo.sql(ROWS), '1,2');
-    await demo.sql('CREATE TABLE later (id INT PRIMARY KEY)');
-    await findArchived(demo, 'later');
-  });
 });

@@ -30,10 +30,6 @@ test('tables of disabled engines are named, and the guide repairs them on every 
   await demo.ok('restore', 'demo', '--into', 'back', '--replicas', '2');
 
   demo.main = current;
-  const doctor = await demo.ok('doctor');
-  assert.match(doctor, new RegExp(`default/back: TablesNotInnodb: .*${NAMED.source}`));
-  assert.doesNotMatch(doctor, /default\/demo: TablesNotInnodb|not checked/);
-
   await demo.ok('down');
   await demo.ok('up', '--detach', '--timeout', '180s');
   const shows = (text: RegExp) =>

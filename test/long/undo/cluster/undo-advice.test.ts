@@ -7,16 +7,11 @@
  * - The same undo: a plan that has changed, a race with another write, and a change of primary.
  * - Side tables: conflicts that cannot be skipped, and a partial undo of 0.4.0.
  * - A table restore: cascades, DDL, later DDL, XA, incomplete rows, an unsuitable table, and the limits.
- * - A restart: an agent that is too old.
  * - None: an unknown transaction, table or column, an empty selection, and a log that is missing.
  */
 import assert from 'node:assert/strict';
-import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { pathToFileURL } from 'node:url';
-import { pino } from 'pino';
-import { preparePrograms } from '../../../../local-runtime/src/programs.ts';
 import { CURRENT_ROOT, FIFTH_RELEASE, releasedRoot } from '../../../compatibility/released.ts';
 import { findArchived } from '../../../support/backup/restore-demo.ts';
 import { adminOf } from '../../../support/cluster/agent-login.ts';
@@ -36,7 +31,6 @@ const childOf = (parent: string, name: string, rule = ''): string =>
 
 describe('the advice of radondb undo', { skip: 'reason' in found && found.reason }, () => {
   let demo: DemoCluster;
-  let released: string;
   let legacy: string;
   const use = (root: string): void => {
     demo.main = join(root, 'cli/src/main.ts');
@@ -81,58 +75,16 @@ describe('the advice of radondb undo', { skip: 'reason' in found && found.reason
   const sideTable = ({ text }: Printed): string => /app\.\w+_before_\d+/.exec(text)[0];
 
   before(async () => {
-    released = await releasedRoot(FIFTH_RELEASE);
     demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
-    use(released);
+    use(await releasedRoot(FIFTH_RELEASE));
     await demo.ok('up', '--detach', '--timeout', '220s');
+    await run(...create('old'));
+    ({ set: legacy } = await run('UPDATE old SET plan = 0'));
+    await run('UPDATE old SET plan = 7 WHERE id = 2');
+    await demo.ok('undo', 'demo', ...legacy.split(' '), '--merge', '--skip-conflicts');
     use(CURRENT_ROOT);
   });
   after(() => demo?.close());
-
-  describe('with agents of 0.4.0', () => {
-    it('follows the advice for a conflict', async () => {
-      await run(...create('old'));
-      const { set } = await run('UPDATE old SET plan = 0');
-      legacy = set;
-      await run('UPDATE old SET plan = 7 WHERE id = 2');
-      const { text } = await follow(await refused(`${set} --merge`, /1 of its rows/));
-      assert.match(text, /up to 3 rows of app\.old/);
-      assert.equal(await rows('old'), '1,1,0 2,7,0 3,3,0');
-      await refused(set, /already partly undone/);
-    });
-
-    it('refuses each new option, until the printed restart has updated the agents', async () => {
-      await run(...create('mixed'));
-      const { set } = await run(
-        'BEGIN',
-        'DELETE FROM mixed',
-        'INSERT INTO mixed VALUES (4, 4, 0)',
-        'COMMIT',
-      );
-      let refusal: Printed;
-      for (const options of [
-        '--table app.mixed --only-selected',
-        '--table app.mixed --table app.old',
-        '--table app.mixed --column plan --column logins',
-        '--kind delete',
-      ])
-        refusal = await refused(`${set} ${options}`, /too old for this undo/);
-      assert.equal(await rows('mixed'), '4,4,0');
-      // As a new image does, this takes effect when a member restarts.
-      await mkdir(join(demo.folder, 'current'));
-      const { agent } = await preparePrograms(
-        join(demo.folder, 'current'),
-        pino({ level: 'silent' }),
-      );
-      await writeFile(
-        join(demo.data, 'programs/agent.mjs'),
-        `await import(${JSON.stringify(pathToFileURL(agent))});`,
-      );
-      await follow(refusal);
-      await undo(0, `${set} --kind delete`);
-      assert.equal(await rows('mixed'), `${ORIGINAL} 4,4,0`);
-    });
-  });
 
   describe('with current agents', () => {
     before(async () => {
@@ -147,17 +99,6 @@ describe('the advice of radondb undo', { skip: 'reason' in found && found.reason
         [await rows(sideTable(copied)), await rows('old')],
         [ORIGINAL, '1,1,0 2,7,0 3,3,0'],
       );
-    });
-
-    it('serves the CLI of 0.4.0', async (t) => {
-      await run(...create('served'));
-      const { period } = await run('UPDATE served SET plan = 0');
-      await run('UPDATE served SET logins = 1');
-      use(released);
-      t.after(() => use(CURRENT_ROOT));
-      await follow(await refused(`--table app.served --column plan ${period}`, /--merge/));
-      assert.equal(await rows('served'), '1,1,1 2,2,1 3,3,1');
-      await refused(legacy, /already partly undone/);
     });
 
     it('names the timestamp of an ORM, also after its rows were skipped', async () => {

@@ -67,15 +67,9 @@ export async function openClusterSource(options: {
 /** @param errors one for each member */
 function explain(errors: readonly unknown[]): BackupError {
   const answers = errors.filter((error) => error instanceof PeerRefusedError);
-  const allSay = (code: string): boolean =>
-    answers.length > errors.length / 2 && answers.every((error) => codeOf(error) === code);
-  if (allSay('TimelineEnded')) return new BackupError('TimelineEnded', messageOf(answers[0]));
-  if (allSay('NOT_FOUND')) {
-    return new BackupError(
-      'AgentTooOld',
-      'The members run an agent that cannot take backups; restart the cluster to update it',
-    );
-  }
+  const hasEnded =
+    answers.length > errors.length / 2 && answers.every((it) => codeOf(it) === 'TimelineEnded');
+  if (hasEnded) return new BackupError('TimelineEnded', messageOf(answers[0]));
   const details = errors.map(messageOf).join('; ');
   return new BackupError('ClusterUnavailable', `No primary can serve the backup: ${details}`);
 }

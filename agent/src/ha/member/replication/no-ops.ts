@@ -75,7 +75,7 @@ export function noOpsDue(
   if (servingEpoch(context) !== cluster.state.epoch) return EMPTY_GTIDS;
   const lacked = subtractGtids(noOpsOf(cluster.state), seen.executed);
   const due = subtractGtids(lacked, gtidsOfUuid(lacked, seen.serverUuid));
-  // A standby with earlier agents records nothing, and would treat the transaction as errant.
+  // A standby would treat a transaction that it has not recorded as errant.
   return context.otherSite.isLinkUp() ? intersectGtids(due, peerNoOps(context)) : due;
 }
 

@@ -88,10 +88,11 @@ export class Monitor implements MetricsAppDeps {
     };
     const findings = [...own.findings, ...(reported.findings ?? [])];
     if (settings === undefined) return { ...report, findings };
-    const { restartRevision, revision, online } = settings;
+    const { restartRevision, revision } = settings;
     findings.push(...settings.findings);
     const siteSettings = settings.sites ?? null;
-    const revisions = { restartRevision, configRevision: revision, ...(online && { online }) };
+    const online = { restartRevision, configRevision: revision };
+    const revisions = { ...online, online };
     return { ...report, findings, ...revisions, siteSettings };
   }
 

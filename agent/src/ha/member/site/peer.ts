@@ -70,8 +70,7 @@ async function donorForStandby(
 ): Promise<Pick<SiteAnswer, 'donor' | 'distrusted'>> {
   const { cluster, config } = context;
   const current = currentPrimaryTerm(cluster.state);
-  // An older member would forward the tunnel to the primary.
-  if (current === null || cluster.lacking('site-donor-v1').length > 0) return {};
+  if (current === null) return {};
   const replicas = cluster.state.config.voters.filter((it) => it !== current.primary);
   const reports = (await reportsOf(context, replicas)).filter((it) => it !== null);
   const own = { series: cluster.state.series, differing: config.election?.differing ?? [] };

@@ -4,11 +4,9 @@
  * everything, and proposes `revoke`.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { PeerUnreachableError } from '@radondb/agent-client';
 import {
   type AppliedRequest,
-  containsGtids,
   formatGtidSet,
   type GtidSet,
   type MemberReport,
@@ -371,15 +369,8 @@ async function appliesAll(
   } catch (error) {
     if (hasHttpStatus(error, 409)) return false;
     if (error instanceof PeerUnreachableError && error.reason === 'TIMEOUT') return false;
-    // During an upgrade, the target's agent may not have this endpoint.
-    if (!hasHttpStatus(error, 404)) throw error;
+    throw error;
   }
-  while (clock.monotonicMs() < untilMs) {
-    const held = (await peers.status(to, { timeoutMs: 500 })).mysql?.gtidExecuted ?? '';
-    if (containsGtids(parseGtidSet(held), executed)) return true;
-    await sleep(5);
-  }
-  return false;
 }
 
 function hasHttpStatus(error: unknown, status: number): boolean {

@@ -11,7 +11,7 @@ const CHECKED_WITHIN_MS = 2_000;
 const POLL_MS = 100;
 
 /**
- * Logs in to the member as a replica would, which also works when its agent is an earlier version.
+ * Logs in to the member as a replica would.
  * @returns why it cannot become the primary, or null
  */
 async function whyNoLogins(context: MemberContext, report: MemberReport): Promise<string | null> {

@@ -18,7 +18,7 @@ const MAJORITY_MS = 300;
 const ROUND_MS = 100;
 const STAMP_MS = 500;
 const CONDITION = 'VolumeCurrent';
-/** Stands for the answer of an agent that keeps no stamps. */
+/** An unsupported agent may keep no stamps, and its peers must be able to start and replace it. */
 const KNOWS_NOTHING: StampAnswer = Object.freeze({
   stamp: 0,
   isFirstHand: false,

@@ -7,7 +7,6 @@ import { type Decision, namespaceOf } from './plan.ts';
 export const SWEEP_REASONS = Object.freeze({
   accountsLocked: 'AccountsLocked',
   notEnforced: 'NotEnforced',
-  agentTooOld: 'AgentTooOld',
   checkFailed: 'CheckFailed',
   userMissing: 'MysqlUserMissing',
 });
@@ -78,11 +77,6 @@ export function conditionsOf(decisions: readonly Decision[]): readonly Condition
     conditions.push({ type: 'AccountsUnclaimed', status: 'True', reason: R.userMissing, message });
   }
   return conditions;
-}
-
-export function agentTooOld(members: readonly string[]): ConditionDraft {
-  const message = `The agent of ${nameList(members)} is older than the operator. Until the cluster is restarted, spec.accounts may not be enforced for accounts whose MysqlUser was deleted, and open sessions of locked or dropped accounts can continue.`;
-  return { type: 'AccountsChecked', status: 'Unknown', reason: R.agentTooOld, message };
 }
 
 export function checkFailed(why: string): ConditionDraft {

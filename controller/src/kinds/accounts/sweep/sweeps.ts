@@ -15,7 +15,7 @@ import { persistedState } from '../../cluster/persisted-state.ts';
 import { stamped } from '../../stamped.ts';
 import { moveRequest } from '../copies.ts';
 import { activeSiteOf } from '../observe-cluster.ts';
-import { agentTooOld, checkFailed, conditionsOf, eventsOf, type SweepEvent } from './describe.ts';
+import { checkFailed, conditionsOf, eventsOf, type SweepEvent } from './describe.ts';
 import { cachedObjects, liveObjects, type SweepReaders } from './observe.ts';
 import { type Decision, isChange, namespaceOf, planSweep } from './plan.ts';
 
@@ -67,13 +67,9 @@ export class AccountSweeps {
       before.filter(({ type, status: is }) => types.includes(type) && is !== 'Unknown');
     // The active site reports on the accounts.
     const found = status.sites?.role === 'Standby' ? [] : last;
-    const old = [...observation.reports]
-      .filter(([, report]) => report !== null && !report.capabilities?.includes('account-sweep-v1'))
-      .map(([member]) => member);
-    const drafts = [...(old.length > 0 ? [agentTooOld(old)] : []), ...found];
     const { generation } = observation.cluster.metadata;
     const added = types
-      .flatMap((type) => drafts.find((it) => it.type === type) ?? [])
+      .flatMap((type) => found.find((it) => it.type === type) ?? [])
       .map((draft) => stamped(draft, before, generation, observation.nowMs));
     return { ...status, conditions: [...(status.conditions ?? []), ...added] };
   }
@@ -215,15 +211,14 @@ export class AccountSweeps {
   }
 }
 
-/** Null unless the cluster's accounts may be changed now, by an agent that knows how. */
+/** Null unless the cluster's accounts may be changed now. */
 function primaryOf(observation: Observation, status: MysqlClusterStatus): MemberTarget | null {
-  const { cluster, reports } = observation;
+  const { cluster } = observation;
   const { primary = '', conditions = [] } = status;
   const isChangeable =
     conditions.some((it) => it.type === 'Available' && it.status === 'True') &&
     recordOf(cluster['spec'])['paused'] !== true &&
     activeSiteOf({ ...cluster, status }).activeSite === undefined &&
-    !isMigrating({ status }) &&
-    reports.get(primary)?.capabilities?.includes('account-sweep-v1') === true;
+    !isMigrating({ status });
   return isChangeable ? targetOf(observation, primary) : null;
 }

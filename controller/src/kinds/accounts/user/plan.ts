@@ -52,7 +52,10 @@ export function planUser(observation: UserObservation, tenant: TenantGrants | nu
   const refusal = tenant && schemaVerdict(tenant, namespace);
   // Leaving the grant out for a moment would interrupt a running application.
   if (refusal?.state === 'waiting' && expired === null) return { do: 'report', verdict: refusal };
-  const obstacle = rivalVerdict(observation, user) ?? passwordVerdict(observation, user);
+  const obstacle =
+    rivalVerdict(observation, user) ??
+    passwordVerdict(observation, user) ??
+    agentVerdict(cluster, user);
   const policy = policyOf(user, declared, expiresAtMs);
   const verdict = expired ?? refusal ?? policyObstacle(user, obstacle);
   // Without its password the account cannot be updated, so a refused grant could not be revoked.
@@ -67,7 +70,6 @@ export function planUser(observation: UserObservation, tenant: TenantGrants | nu
     do: 'ensure',
     cluster: cluster.object,
     request: { ...ensureRequest(object, { ...user, spec }, password.password), ...policy },
-    ...(policy.policy && { fallback: lockOf(object, false) }),
     ...(verdict && { refusal: verdict }),
   };
 }
@@ -83,8 +85,7 @@ function planLock(object: KubeObject, cluster: ObservedCluster, verdict: Verdict
 function planRemoval({ object, cluster, nowMs }: UserObservation): DeclaredPlan {
   const plan = planDeletion(object, cluster, releaseOf(object), nowMs);
   if (plan.do !== 'release' || cluster?.allows === true) return plan;
-  // Without the fallback, an agent that cannot lock would leave the account open for ever.
-  return { ...plan, request: lockOf(object, true), fallback: plan.request };
+  return { ...plan, request: lockOf(object, true) };
 }
 
 /** For `status.appliedPolicy`. */
@@ -99,6 +100,17 @@ export function describePolicy({ spec }: CompleteMysqlUser): string | undefined 
 /** An obstacle that keeps a new policy from the members. */
 function policyObstacle(user: CompleteMysqlUser, obstacle: Verdict | null): Verdict | null {
   return [undefined, user.status?.appliedPolicy].includes(describePolicy(user)) ? null : obstacle;
+}
+
+/** These fields are enforced by the agents, and not by mysqld. */
+function agentVerdict(cluster: ObservedCluster, { spec }: CompleteMysqlUser): Verdict | null {
+  const { expiresAt, audit, personal, lockout, administrator, binlogAccess, hosts } = spec;
+  const needsAgents =
+    [expiresAt, audit, personal, lockout, administrator, binlogAccess].some(Boolean) ||
+    !hosts.includes('%');
+  if (cluster.isUnsupported !== true || !needsAgents) return null;
+  const message = `Waiting for a restart of MysqlCluster ${keyOf(cluster.name)}, because a member runs an agent that may not enforce this spec.`;
+  return { state: 'waiting', reason: R.agentTooOld, message, keepsReady: true };
 }
 
 function expiredVerdict(expiresAtMs: number | null, nowMs: number): Verdict | null {

@@ -1,6 +1,6 @@
 /** The reconciler of MysqlUsers. */
 
-import { accountExpiryOf, checkCertificateNames, recordOf } from '@radondb/api';
+import { accountExpiryOf, checkCertificateNames, type MysqlCluster, recordOf } from '@radondb/api';
 import { isNotFound, type KubeObject, type Reconcile, unless } from '@radondb/kube';
 import { MYSQL_USERS } from '@radondb/kube/resources';
 import { RETRY_MS } from '../outcome.ts';
@@ -14,19 +14,14 @@ import { publishConnection } from './publish-connection.ts';
 import { observeSharing } from './shared-password.ts';
 import { COMPARE_EVERY_MS, comparePassword, type StandbyPasswordDeps } from './standby-password.ts';
 import { retainedCondition, retainedStatus, tenantGrants } from './tenancy.ts';
-import {
-  RECHECK_AGENTS_MS,
-  type UnenforcedDeps,
-  unavailableBinlog,
-  unenforcedHosts,
-} from './unenforced.ts';
 
 export type MysqlUserDeps = DeclaredDeps &
   StandbyPasswordDeps &
-  UnenforcedDeps &
   Pick<ObserveUserDeps, 'usersOf' | 'databasesIn' | 'operator'>;
 
 const FIRST_PASSWORD_MS = 5_000;
+/** No event tells a MysqlUser that a member has restarted. */
+const RECHECK_AGENTS_MS = 60_000;
 
 export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
   return reconcileDeclared(
@@ -43,12 +38,6 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         const accounts = observation.user === null ? [] : accountsOf(observation.user);
         const { password } = observation;
         const tenant = tenantGrants(observation);
-        const unenforced = [
-          ...(await unenforcedHosts(deps, observation, signal)),
-          ...(await unavailableBinlog(deps, observation, signal)),
-        ];
-        // An older agent ignores the entitlement, so it is sent again after the agent's update.
-        const isRechecked = unenforced.length > 0 || observation.user?.spec.binlogAccess === true;
         const isStandby = observation.cluster?.activeSite !== undefined;
         // The account of a new object can arrive from the active site at any moment.
         const isAwaited =
@@ -59,7 +48,6 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         const ca = observation.user?.spec.personal && caOf(deps.read, observation.user);
         return withTimers(observation, {
           ...(isShared && { requeueAfterMs: COMPARE_EVERY_MS }),
-          ...(isRechecked && { requeueAfterMs: RECHECK_AGENTS_MS }),
           plan,
           publish: async (isApplied) => {
             const { user } = observation;
@@ -79,7 +67,7 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
               requeueAfterMs: RETRY_MS.unreachable,
             }),
           always: retainedStatus(observation, tenant),
-          warnings: [...(tenant ? retainedCondition(tenant) : []), ...unenforced],
+          warnings: [...(tenant ? retainedCondition(tenant) : []), ...binlogWarnings(observation)],
           inForce: describeInForce(observation),
           status: {
             accounts,
@@ -95,6 +83,13 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
     },
     deps,
   );
+}
+
+function binlogWarnings({ user, cluster }: UserObservation): NonNullable<Planned['warnings']> {
+  if (user?.spec.binlogAccess !== true || cluster?.object == null) return [];
+  if ((cluster.object as Partial<MysqlCluster>).spec?.binlog?.endpoint === true) return [];
+  const message = `The account cannot read the binary log until MysqlCluster ${cluster.name.name} has spec.binlog.endpoint: true.`;
+  return [{ type: 'BinlogUnavailable', reason: R.endpointDisabled, message }];
 }
 
 /** No login has been tried, and the account may be locked out. */
@@ -139,8 +134,7 @@ interface SitePlan {
   /** A standby has the observed password from the active site. */
   readonly isReplicated: boolean;
   /**
-   * The password is shared between sites. This needs polling, because no event signals a new key or
-   * an updated agent.
+   * The password is shared between sites. This needs polling, because no event signals a new key.
    */
   readonly isShared: boolean;
 }

@@ -53,7 +53,7 @@ export async function observeSharing(
   const open = (it: string) =>
     new PasswordSeal(it, keyOf(object.metadata)).open(answer.sealedPassword ?? '') ?? [];
   const [inherited = null] = keys.filter(Boolean).flatMap(open);
-  // An older agent changes a password and leaves the encrypted one behind.
+  // The account can have got another password since the encrypted one was stored.
   const confirmed = inherited === null ? answer : await check(inherited);
   if (confirmed === null) return unanswered;
   if (inherited !== null && !confirmed.differs) return { seal, inherited };
@@ -64,6 +64,6 @@ function notShared(activeSite: string | undefined): Verdict {
   return {
     state: 'stalled',
     reason: R.passwordDiffers,
-    message: `The active site, ${activeSite}, has not shared the account's password, so a promotion would change it. If the MysqlUser there has spec.passwordSecretRef, set the same password here. Otherwise, check the condition SiteLinked, and restart members that run an older agent.`,
+    message: `The active site, ${activeSite}, has not shared the account's password, so a promotion would change it. If the MysqlUser there has spec.passwordSecretRef, set the same password here. Otherwise, check the condition SiteLinked.`,
   };
 }

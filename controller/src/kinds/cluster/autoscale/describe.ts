@@ -1,6 +1,5 @@
 /** The condition Autoscaling, and an event for each step with its reason. Pure. */
 import { readerNames } from '@radondb/api';
-import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ClusterView, ConditionDraft } from '@radondb/api/status';
 import type { AutoscaleStatus } from '@radondb/api/v1';
 import { EVENT_REASONS as E, type EventReason, type PlannedEvent } from '../actions.ts';
@@ -33,7 +32,7 @@ function lastReader({ observation, before }: Scaling): string {
 
 /** The messages have no measurements, because each change of a condition is written at once. */
 function verdictOf(scaling: Scaling): Omit<ConditionDraft, 'type'> {
-  const { view, measured, decision, policy } = scaling;
+  const { measured, decision, policy } = scaling;
   if (measured === null) {
     const message = 'Scaling is suspended while members restart or no replica serves reads.';
     return { status: 'Unknown', reason: R.loadUnknown, message };
@@ -45,11 +44,6 @@ function verdictOf(scaling: Scaling): Omit<ConditionDraft, 'type'> {
   if (decision.state.drainingSince !== undefined) {
     const message = `${lastReader(scaling)} gets no new connections, and is removed when it has none left.`;
     return { status: 'True', reason: R.draining, message };
-  }
-  const older = membersLacking('load-v1', measured.unmeasured, (name) => view.members.get(name));
-  if (older.length > 0) {
-    const message = `The agent of ${older.join(', ')} does not measure its load, so no reader is removed and too few may be added. Restart the cluster to update it.`;
-    return { status: 'False', reason: R.agentTooOld, message };
   }
   if (measured.unmeasured.length > 0) {
     const message = `${measured.unmeasured.join(', ')} has not reported its load yet.`;

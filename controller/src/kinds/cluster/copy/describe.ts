@@ -12,7 +12,7 @@ import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 import { describeVolumes } from './choose-volume.ts';
 import { restoringPods } from './restoring-pods.ts';
-import { OLD_AGENT_IMAGE, type Step } from './steps.ts';
+import type { Step } from './steps.ts';
 import { isStoreOfOriginal, withoutSuspended } from './suspended.ts';
 
 /** The command that gives up volumes is not offered during an ordinary start. */
@@ -66,7 +66,6 @@ function progress(seen: Seen, step: Step): Verdict {
   switch (waitsFor) {
     case 'members': {
       const waiting = `Waiting for ${voters.filter((it) => !heldVolumes.has(it)).join(', ')} to report their transactions`;
-      if (observation.keepsAgentImage) return working(`${waiting}, but ${OLD_AGENT_IMAGE}.`);
       const since = storedStatus(observation).conditions?.find(({ type }) => type === 'Separated');
       const isLate = observation.nowMs - Date.parse(since?.lastTransitionTime ?? '') > PATIENCE_MS;
       if (!isLate || heldVolumes.size === 0) return working(`${waiting}.`);

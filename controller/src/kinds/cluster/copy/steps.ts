@@ -26,8 +26,6 @@ import { type Origin, voterClaims } from './origin.ts';
 import { peerOf } from './suspended.ts';
 
 const RECOVERY_ID = 'separation';
-export const OLD_AGENT_IMAGE =
-  'the cluster keeps an earlier agent image. Configure the operator with an agent image in your registry';
 
 export interface StepInput {
   readonly observation: Observation;
@@ -79,9 +77,8 @@ export function beginCopy(
 /** Returns a text if the members cannot be stopped without risk. It says why. */
 export function beginNewTimeline(input: StepInput): Step | string {
   const { observation, config, spec } = input;
-  const { reports, restores = [], keepsAgentImage } = observation;
+  const { reports, restores = [] } = observation;
   if (spec.paused) return 'the cluster is paused';
-  if (keepsAgentImage) return OLD_AGENT_IMAGE;
   const silent = config.members.filter(({ name }) => !reports.get(name));
   if (silent.length > 0) {
     const haveRefused = silent.every((it) => failedAgentConditions(observation, [it]).length > 0);

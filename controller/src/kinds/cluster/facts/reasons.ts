@@ -1,3 +1,11 @@
+/** Released names that no longer occur. They must not get another meaning. */
+export const RETIRED_REASONS = [
+  'HostsNotEnforced',
+  'LogsNeedRestart',
+  'PeerCaUnknown',
+  'TlsNeedsRestart',
+] as const;
+
 /** Reasons are a stable API. The comment on a reason starts with the conditions that use it. */
 export const CONTROLLER_REASONS = Object.freeze({
   /** ConfigApplied, PendingRestart: all members run with what the spec says. */
@@ -6,8 +14,6 @@ export const CONTROLLER_REASONS = Object.freeze({
   rollingRestart: 'RollingRestart',
   /** ConfigApplied, Reconciling: running members are given settings that need no restart. */
   applyingSettings: 'ApplyingSettings',
-  /** ConfigApplied: a member needs a newer agent to write the logs of spec.logs. */
-  logsNeedRestart: 'LogsNeedRestart',
   /** PendingRestart: the next restart waits for something. */
   restartWaits: 'RestartWaits',
   /** ConfigApplied, PendingRestart: unknown, because the spec is not being applied. */
@@ -58,7 +64,6 @@ export const CONTROLLER_REASONS = Object.freeze({
   certificatesUnconfirmed: 'CertificatesUnconfirmed',
   rotatingCa: 'RotatingCA',
   applyingTls: 'ApplyingTls',
-  tlsNeedsRestart: 'TlsNeedsRestart',
   certificateSecretNotFound: 'CertificateSecretNotFound',
   certificateExpired: 'CertificateExpired',
   certificateKeyMismatch: 'CertificateKeyMismatch',
@@ -81,7 +86,7 @@ export const CONTROLLER_REASONS = Object.freeze({
   switchBackDisabled: 'SwitchBackDisabled',
   manualSwitchover: 'ManualSwitchover',
   zoneUnknown: 'ZoneUnknown',
-  /** PrimaryPlaced, Autoscaling, ReadOnly: a member needs a restart to get the feature. */
+  /** ConfigApplied: a member runs an agent that this operator does not support. */
   agentTooOld: 'AgentTooOld',
   /** Autoscaling. */
   followingLoad: 'FollowingLoad',
@@ -105,6 +110,5 @@ export const CONTROLLER_REASONS = Object.freeze({
   siteHasNoBackups: 'SiteHasNoBackups',
   peerHasNoBackups: 'PeerHasNoBackups',
   /** SiteCertificatesMatch. */
-  peerCaUnknown: 'PeerCaUnknown',
   extraNamesDiffer: 'ExtraNamesDiffer',
 });

@@ -4,15 +4,10 @@ import { rejectionOf } from '@radondb/api/status';
 import type { PodFacts, Restart } from '../facts/pods.ts';
 import { isRequested } from '../facts/requests.ts';
 import { awaitsRolloutRestart } from '../facts/rollout-restart.ts';
-import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 import type { PersistedState } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
-import { tlsStateOf } from '../tls/state.ts';
 import type { WindowState } from './window-state.ts';
-
-/** Certificates are renewed four months early. Only an old agent needs a restart for them. */
-const CERTIFICATES_WAIT_MS = 30 * 24 * 3_600_000;
 
 export interface ScheduledRestarts {
   /** For the rollout: each pod with the restart that may happen now, if any. */
@@ -36,7 +31,7 @@ export function scheduleRestarts(input: {
   const needsWindow = (pod: PodFacts): boolean => restartsOf(pod).some((it) => it.waitsForWindow);
   const outdated = model.running === 0 ? [] : pods.filter(needsWindow);
   const isNew = persisted.bootstrap || persisted.isRestoring === true;
-  const mustWait = !windowState.isOpen && !isNew && !isUrgent(observation, model.secrets);
+  const mustWait = !windowState.isOpen && !isNew && !isRequested(observation, 'restart');
   const canWait = (pod: PodFacts): boolean =>
     !needsRepair(observation, pod) && !awaitsRolloutRestart(observation, pod.name);
   const deferred = mustWait ? outdated.filter(canWait) : [];
@@ -48,21 +43,6 @@ export function scheduleRestarts(input: {
     deferred: deferred.map(({ name }) => name),
     secrets: model.secrets,
   };
-}
-
-/**
- * The user has asked for a restart, or the Secret has a password that the members do not accept
- * yet, or a rare window would let the certificates expire.
- */
-function isUrgent(observation: Observation, secrets: ClusterModel['secrets']): boolean {
-  if (isRequested(observation, 'restart')) return true;
-  const { credentialsRevision = secrets.credentials, pendingSince = observation.now } =
-    storedStatus(observation).maintenance ?? {};
-  const isOverdue = observation.nowMs - Date.parse(pendingSince) > CERTIFICATES_WAIT_MS;
-  return (
-    credentialsRevision !== secrets.credentials ||
-    (isOverdue && tlsStateOf(observation, [...observation.reports.keys()]).outdated.length > 0)
-  );
 }
 
 /** The member is out of service, refuses logins, or is a replica that has rejected its settings. */

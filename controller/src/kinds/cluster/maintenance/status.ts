@@ -38,7 +38,7 @@ export function maintenanceStatus(observation: Observation, work: MaintenanceWor
       pending: [...pending],
       pendingSince: before?.pendingSince ?? observation.now,
     }),
-    ...secretsInUse(restarts, before),
+    credentialsRevision: restarts.secrets.credentials ?? '',
   };
   const waiting = windowState.isOpen ? [] : [...restartOf(restarts.deferred), ...others];
   const condition =
@@ -55,16 +55,6 @@ export function maintenanceStatus(observation: Observation, work: MaintenanceWor
     fields: { maintenance },
     conditions: [condition, ...(isDeferred ? ofRestarts : [])],
     events: eventsOf(observation, condition, windowState),
-  };
-}
-
-function secretsInUse(
-  { outdated, secrets }: ScheduledRestarts,
-  before: MaintenanceStatus | undefined,
-): MaintenanceStatus {
-  const kept = outdated.length > 0 ? before : undefined;
-  return {
-    credentialsRevision: kept?.credentialsRevision ?? secrets.credentials ?? '',
   };
 }
 

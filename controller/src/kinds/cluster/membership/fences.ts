@@ -4,10 +4,7 @@ import type { Observation } from '../observation.ts';
 import { namesOf, type PersistedState } from '../persisted-state.ts';
 import { fencedForRestore } from '../restore/in-place.ts';
 
-/**
- * Fences the members that the annotation or a restore names, and unfences the rest. Agents without
- * manual fencing are skipped.
- */
+/** Fences the members that the annotation or a restore names, and unfences the rest. */
 export function planFences(observation: Observation, persisted: PersistedState): readonly Action[] {
   const { cluster, reports } = observation;
   const { members, voters } = namesOf(persisted);

@@ -10,20 +10,18 @@ import {
 } from '@radondb/api';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { openPrimary } from '../facts/open-primary.ts';
+import { unsupportedMembers } from '../facts/unsupported.ts';
 import type { Observation } from '../observation.ts';
 import type { PersistedState } from '../persisted-state.ts';
 import { mayChangeVoters } from '../storage/terminating.ts';
 
 /**
- * @param isUpgrading a voter may run an agent that does not support readers, and would apply the
- *   cluster log differently. Readers then stay unchanged until all voters have restarted.
  * @param names the members that should vote, which differ from the spec while volumes are replaced
  */
 export function planVoters(
   observation: Observation,
   { spec }: CompleteMysqlCluster,
   persisted: PersistedState,
-  isUpgrading: boolean,
   names: readonly string[],
 ): readonly Action[] {
   const primary = openPrimary(observation);
@@ -38,8 +36,10 @@ export function planVoters(
     return [];
   if (!mayChangeVoters(observation, persisted, names)) return [];
   const { wanted, voters, readers: reading = [] } = primary.log;
+  // An unsupported voter may not know readers, and would then apply the cluster log differently.
+  const keepsReaders = unsupportedMembers(observation).length > 0;
   const readers = (persisted.readers ?? []).flatMap((it, ordinal) => {
-    const delaySeconds = isUpgrading
+    const delaySeconds = keepsReaders
       ? reading.find(({ name }) => name === it.name)?.delaySeconds
       : ordinal < spec.readers.replicas
         ? Math.trunc(parseDurationMs(spec.readers.delay) / 1_000)

@@ -3,12 +3,7 @@
  */
 
 import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
-import {
-  type MigrationProblem,
-  type MigrationReport,
-  type MigrationSettings,
-  membersLacking,
-} from '@radondb/api/agent-protocol';
+import type { MigrationProblem, MigrationReport } from '@radondb/api/agent-protocol';
 import { describeMigrationProgress } from '@radondb/api/status';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { type Action, EVENT_REASONS } from '../actions.ts';
@@ -20,24 +15,6 @@ import { withoutCutOver } from './settings.ts';
 
 const CUTTING_OVER_MS = 100;
 
-const NEWER_SETTINGS = [
-  {
-    setting: 'schemas',
-    capability: 'migration-schemas-v1',
-    field: 'spec.bootstrap.migrate.schemas',
-  },
-  {
-    setting: 'verifyLoadPercent',
-    capability: 'migration-verify-load-v1',
-    field: 'spec.migration.verifyLoadPercent',
-  },
-] as const;
-
-const AGENT_TOO_OLD: MigrationProblem = {
-  reason: 'AgentTooOld',
-  message:
-    "The agent image cannot migrate. Use the agent image of the operator's version, and create the cluster again.",
-};
 const SOURCE_MISSING: MigrationProblem = {
   reason: 'SourceMissing',
   message:
@@ -68,11 +45,9 @@ export function planMigration(
   }
   if (settings === undefined || 'reason' in settings || isMigrationOver(status))
     return { fields, actions: events };
-  const outdated = outdatedMembers(observation, settings).map(({ member }) => member);
   const isHeld = awaited.length > 0;
   const { revision, cutOver } = isHeld ? withoutCutOver(settings) : settings;
   const members = [...reports]
-    .filter(([name]) => !outdated.includes(name))
     .filter(([, report]) => report?.migration && report.migration.revision !== revision)
     .map(([name]) => name);
   const send = { do: 'set-migration', members, ...(isHeld && { isHeld }) } as const;
@@ -111,39 +86,10 @@ function planWatch(observation: Observation): FeaturePlan {
     return { conditions: [{ type: 'SourceWatched', status: 'False', reason, message }] };
   }
   const wanted = settings?.revision ?? null;
-  const canWatch = (name: string): boolean =>
-    membersLacking('source-watch-v1', [name], (it) => reports.get(it)).length === 0;
   const members = [...reports]
-    .filter(([name]) => canWatch(name))
     .filter(([, it]) => it?.migration?.stage === 'completed' && it.migration.revision !== wanted)
     .map(([name]) => name);
-  const actions = members.length === 0 ? [] : [{ do: 'set-migration', members } as const];
-  const primary = openPrimary(observation)?.member;
-  if (settings === undefined || primary === undefined || canWatch(primary)) return { actions };
-  const message = `The agent of ${primary} is too old to watch the source of the migration for writes. Restart the members, or remove spec.bootstrap and spec.migration if the source is retired.`;
-  const { reason } = AGENT_TOO_OLD;
-  return { actions, conditions: [{ type: 'SourceWatched', status: 'False', reason, message }] };
-}
-
-/** The members whose agents would ignore a field of the spec. They get no settings at all. */
-function outdatedMembers({ reports }: Observation, settings: MigrationSettings) {
-  const answering = [...reports.keys()].filter((name) => reports.get(name));
-  return NEWER_SETTINGS.filter(({ setting }) => settings[setting] !== undefined).flatMap(
-    ({ capability, field }) =>
-      membersLacking(capability, answering, (name) => reports.get(name)).map((member) => ({
-        member,
-        field,
-      })),
-  );
-}
-
-function ownProblem(observation: Observation): MigrationProblem | undefined {
-  const { migration: settings } = observation;
-  if (settings === undefined || 'reason' in settings) return settings;
-  const [outdated] = outdatedMembers(observation, settings);
-  if (outdated === undefined) return undefined;
-  const message = `The agent of ${outdated.member} does not support ${outdated.field}. Use the agent image of the operator's version.`;
-  return { reason: AGENT_TOO_OLD.reason, message };
+  return members.length === 0 ? {} : { actions: [{ do: 'set-migration', members }] };
 }
 
 /** No member has data yet, so a restart endangers nothing. */
@@ -160,7 +106,7 @@ function statusOf(
   const latest = latestReport(observation);
   const ofMembers = latest?.migration;
   const kept = listsOf(before);
-  const own = ownProblem(observation);
+  const own = settings !== undefined && 'reason' in settings ? settings : undefined;
   if (latest === undefined || ofMembers === undefined)
     return settings === undefined ? before : { ...kept, ...withoutReport(observation, before) };
   const { verification, completed } = ofMembers;
@@ -200,9 +146,6 @@ function withoutReport(
   observation: Observation,
   before: MigrationStatus | undefined,
 ): MigrationStatus {
-  const latest = latestReport(observation);
-  if (latest && membersLacking('migration-v1', [latest.member], () => latest).length > 0)
-    return { phase: 'Starting', ...AGENT_TOO_OLD };
   if (openPrimary(observation) !== null)
     return { phase: 'Skipped', message: 'Nothing was copied: the volumes already had data.' };
   const { migration: settings } = observation;

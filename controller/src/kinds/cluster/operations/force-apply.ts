@@ -36,7 +36,7 @@ function refusal(input: OperationsInput): string | null {
     return `Cannot force the relay log: ${view.log.primary} is the primary. While it is available, stopped replicas are rebuilt from it automatically.`;
   return voterReports(input).some(({ applierStopped }) => applierStopped !== undefined)
     ? null
-    : `Cannot force the relay log: no voter reports a stopped applier. See the condition Available. Members that run an older agent must be restarted first.`;
+    : 'Cannot force the relay log: no voter reports a stopped applier. See the condition Available.';
 }
 
 function recipient(

@@ -47,8 +47,6 @@ function refusal(member: string, { view, members }: OperationsInput): string | n
   const report = view.members.get(member) ?? null;
   if (report === null)
     return `${member} does not answer: its agent must be running (kubectl describe pod ${member}), ${RETRY_HINT}.`;
-  if (report.rebuild === undefined)
-    return `The agent of ${member} is an earlier version that does not support this request: restart the member first (kubectl radondb restart), ${RETRY_HINT}.`;
   if (report.restore?.hasUndo === true)
     return `${member} holds the undo copy of a restore: confirm or undo the Restore first, ${RETRY_HINT}.`;
   if (!log.voters.includes(member)) return null;

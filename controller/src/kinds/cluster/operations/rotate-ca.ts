@@ -10,12 +10,10 @@ import { ended, withMessage } from './record.ts';
 export const rotateCa: Operation<RequestOf<'rotate-ca'>> = {
   action: 'RotateCA',
   conflictsWith: ({ operation }) => operation === 'rotate-ca',
-  validate(_request, { tls: { authority, unable } }) {
-    if (authority['ca.crt'] === undefined)
-      return `The cluster has no CA to rotate: see its conditions, ${RETRY_HINT}.`;
-    if (unable.length === 0) return null;
-    return `The agent of ${unable.join(', ')} is an earlier version that cannot reload certificates: restart the members once (kubectl radondb restart), ${RETRY_HINT}.`;
-  },
+  validate: (_request, { tls }) =>
+    tls.authority['ca.crt'] === undefined
+      ? `The cluster has no CA to rotate: see its conditions, ${RETRY_HINT}.`
+      : null,
   start: () => ({ message: 'Creating a new CA.' }),
   poll(record, _request, input) {
     const { tls, nowMs } = input;

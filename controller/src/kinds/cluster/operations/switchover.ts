@@ -100,7 +100,6 @@ function refusal(member: string | null, input: OperationsInput): string | null {
   const nonPromotable = storedStatus(input).placement?.nonPromotable ?? [];
   if (targets.every((name) => nonPromotable.includes(name)))
     return `Cannot switch over: spec.primary.nonPromotable selects ${targets.join(', ')}.`;
-  // The primary's agent may be an earlier version, which does not check this.
   if (targets.every((name) => refusesLogins(view, name)))
     return `Cannot switch over: ${loginsRefused(view, targets)?.message}`;
   const differs = member === null ? whyNoneMatches(input, log.primary, view.readyVoters) : null;

@@ -40,7 +40,6 @@ function refusal(request: Request, input: OperationsInput): string | null {
   if (source === null)
     return `Cannot compare the members: the cluster has no available primary. See the condition Available, wait, ${RETRY_HINT}.`;
   if (!request.site && input.members.length === 1) return `${source.member} is the only member.`;
-  if (!isAble(source, request)) return tooOld(source.member);
   return request.site ? siteRefusal(source) : null;
 }
 
@@ -50,15 +49,6 @@ function siteRefusal({ site, link }: MemberReport): string | null {
   if (site.lead === null || link?.problem !== null)
     return `Cannot compare the sites: this site does not replicate from ${site.active}. See the conditions SiteLinked and SiteBlocked, ${RETRY_HINT}.`;
   return null;
-}
-
-/** An earlier agent would ignore `site`, and compare the members instead. */
-function isAble({ verify: report, capabilities }: MemberReport, { site }: Request): boolean {
-  return report !== undefined && (!site || capabilities?.includes('verify-site-v1') === true);
-}
-
-function tooOld(member: string): string {
-  return `The agent of ${member} is an earlier version that cannot compare rows: restart the members first (kubectl radondb restart), ${RETRY_HINT}.`;
 }
 
 function recipient({ id }: OperationStatus, _isNew: boolean, input: OperationsInput) {
@@ -92,7 +82,6 @@ function poll(record: OperationStatus, request: Request | null, input: Operation
     return ended(record, 'Failed', 'The request was replaced or withdrawn.', input);
   const source = sourceOf(input);
   if (source === null) return withMessage(record, 'Waiting for a primary.');
-  if (!isAble(source, request)) return ended(record, 'Failed', tooOld(source.member), input);
   if (request.site && source.site?.role !== 'standby')
     return ended(record, 'Failed', 'This site has become the active one.', input);
   const running = source.verify?.running;

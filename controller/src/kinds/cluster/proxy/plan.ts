@@ -26,7 +26,7 @@ import {
 import type { TlsPlan } from '../tls/plan.ts';
 import { publish, REFRESH_ANNOTATION } from '../tls/publish.ts';
 import { proxySecretTexts } from '../tls/state.ts';
-import { oldAgents, proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
+import { proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
 
 /**
  * Everything is background work: a proxy that cannot be created must not hold up the members.
@@ -99,8 +99,7 @@ function planWorkload(
   };
   const service = update(observation, proxyService(model));
   const hasReport = [...observation.reports.values()].some((it) => it !== null);
-  const mayStart = hasReport && oldAgents(observation).length === 0;
-  if (owner === undefined || (deployment === null && !mayStart)) return service;
+  if (owner === undefined || (deployment === null && !hasReport)) return service;
   return [
     ...service,
     ...update(observation, proxyBudget(model, owner)),

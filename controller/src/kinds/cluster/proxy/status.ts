@@ -13,7 +13,7 @@ import { servedCertificate } from '../../../certificates/server-step.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
-import { oldAgents, outdatedCopies, proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
+import { proxyServiceOf, readyProxies, wantedProxies } from './facts.ts';
 
 export interface ProxyStatus {
   /** `status.endpoints.proxy` */
@@ -35,7 +35,7 @@ export function proxyStatus(
   const { name, namespace = 'default' } = observation.cluster.metadata;
   const host = `${proxyName(name)}.${namespace}.svc`;
   const hasService = proxyServiceOf(observation) !== undefined;
-  const ready = hasService ? readyProxies(observation) - outdatedCopies(observation).length : 0;
+  const ready = hasService ? readyProxies(observation) : 0;
   const obstacle = obstacleOf(observation, host);
   // An outage does not change the Secrets back, since that restarts some applications.
   const isNamed =
@@ -62,11 +62,6 @@ function obstacleOf(observation: Observation, host: string): Cause | null {
     const message = `The controller cannot read the Deployment ${proxyName(name)}. Check that it has the RBAC rules of this release: ${deployment}`;
     return { reason: R.proxyNotManaged, message };
   }
-  const old = oldAgents(observation);
-  if (old.length > 0) {
-    const message = `The agent of ${old.join(', ')} is too old for the proxy: restart the members (kubectl radondb restart ${name}).`;
-    return { reason: R.agentTooOld, message };
-  }
   const served = servedCertificate(secretTexts(observation, authoritySecretName(name)) ?? {});
   if (served === null || isValidFor(served, host)) return null;
   const message = `The certificate of spec.tls is not valid for ${host}, so clients that verify the host name cannot use the proxy. Add that name to the certificate.`;
@@ -75,7 +70,7 @@ function obstacleOf(observation: Observation, host: string): Cause | null {
 
 function podsOf(observation: Observation, ready: number, wanted: number): Cause {
   const { cluster, proxy } = observation;
-  const { name, namespace = 'default' } = cluster.metadata;
+  const { name } = cluster.metadata;
   if (wanted === 0)
     return { reason: R.hibernated, message: 'The proxy is stopped while spec.replicas is 0.' };
   const count = `${Math.min(ready, wanted)} of ${wanted} proxy pods are ready.`;
@@ -87,16 +82,10 @@ function podsOf(observation: Observation, ready: number, wanted: number): Cause 
     .findLast(
       ({ type, reason }) => type === 'ReplicaFailure' || reason === 'ProgressDeadlineExceeded',
     );
-  const copies = outdatedCopies(observation);
-  const hints = [
-    copies.length > 0 &&
-      `These pods were copied from another namespace and can refuse TLS clients until they are replaced: ${copies.join(', ')}. See kubectl rollout status deploy/${proxyName(name)} -n ${namespace}.`,
-    failure && `The Deployment reports: ${String(failure['message']).slice(0, 500)}`,
-  ].filter(Boolean);
-  if (ready >= wanted && hints.length === 0) return { reason: R.proxyAvailable, message: count };
-  const hint =
-    hints.join(' ') ||
-    `See the events of the cluster, and kubectl describe pods -l ${PROXY_OF_LABEL}=${name}.`;
+  if (ready >= wanted && !failure) return { reason: R.proxyAvailable, message: count };
+  const hint = failure
+    ? `The Deployment reports: ${String(failure['message']).slice(0, 500)}`
+    : `See the events of the cluster, and kubectl describe pods -l ${PROXY_OF_LABEL}=${name}.`;
   return {
     reason: ready === 0 ? R.proxyUnavailable : R.proxyDegraded,
     message: `${count} ${hint}`,

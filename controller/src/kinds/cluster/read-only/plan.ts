@@ -1,6 +1,5 @@
 /** Sends `spec.readOnly` to the primary, and reports whether it is in effect. Pure. */
 import type { CompleteMysqlCluster, MemberReport } from '@radondb/api';
-import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import { openPrimary } from '../facts/open-primary.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
@@ -22,13 +21,6 @@ export function planReadOnly(
   const isRecorded = primary === null ? stored?.status === 'True' : primary.log.readOnly === true;
   const isWanted = cluster === null ? isRecorded : cluster.spec.readOnly === true;
   if (!isWanted && !isRecorded && stored === undefined) return {};
-  const { reports } = observation;
-  const reporting = [...reports].flatMap(([name, report]) => (report === null ? [] : [name]));
-  const older = membersLacking('read-only-v1', reporting, (name) => reports.get(name));
-  if (isWanted && !isRecorded && older.length > 0) {
-    const message = `Clients can still write: the agent of ${older.join(', ')} is older than the operator and does not support spec.readOnly. Restart the cluster to update it.`;
-    return { conditions: [draft('False', R.agentTooOld, message)] };
-  }
   const condition = isWanted ? whileWanted(primary, stored) : whileUnwanted(primary, stored);
   if (!isInForce || primary === null) return { conditions: [condition] };
   const order = { do: 'set-read-only', member: primary.member, readOnly: isWanted } as const;

@@ -11,7 +11,7 @@ import {
   versionedDefaults,
 } from '@radondb/api';
 import type { ConfigureRequest, HaSettings } from '@radondb/api/agent-protocol';
-import { splitConfig, splitConfigAsOldAgent } from '@radondb/api/my-cnf';
+import { splitConfig } from '@radondb/api/my-cnf';
 import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { contentDigest } from '../../../content-digest.ts';
 import { INLINE_SQL_KEY } from './init-sql.ts';
@@ -43,16 +43,10 @@ export function configMap(model: ClusterModel): DesiredObject {
 }
 
 export function clusterConfig(model: ClusterModel): ClusterConfig {
-  const { revision, online } = configureRequest(model);
-  return {
-    ...withoutRevisions(model, model.ha),
-    dynamicRevision: revision,
-    restartRevision: contentDigest(restartConfig(model, splitConfigAsOldAgent)),
-    online: {
-      restartRevision: contentDigest(restartConfig(model, splitConfig)),
-      dynamicRevision: online.revision,
-    },
-  };
+  const dynamicRevision = configureRequest(model).revision;
+  const restartRevision = contentDigest(restartConfig(model));
+  const online = { restartRevision, dynamicRevision };
+  return { ...withoutRevisions(model, model.ha), dynamicRevision, restartRevision, online };
 }
 
 function withoutRevisions<Ha extends Partial<HaSettings>>(
@@ -107,21 +101,19 @@ function memoryOf(model: ClusterModel, resources: ContainerResources): number | 
   return bytes === null ? null : Math.floor(bytes);
 }
 
-/** The settings that a member applies without a restart, for agents of any version. */
+/** The settings that a member applies without a restart. */
 export function configureRequest(model: ClusterModel): Required<ConfigureRequest> {
   const { ha } = model;
-  const partOf = (split: typeof splitConfig) => {
-    const config = split(model.mysql.config).dynamic;
-    return { revision: contentDigest({ config, ha }), config };
-  };
-  return { ...partOf(splitConfigAsOldAgent), online: partOf(splitConfig), ha };
+  const config = splitConfig(model.mysql.config).dynamic;
+  const variables = { revision: contentDigest({ config, ha }), config };
+  return { ...variables, online: variables, ha };
 }
 
 /**
  * The part of the configuration whose change requires a restart. Members learn of membership
  * changes from their peers, and a reader's memory is already in its pod template.
  */
-export function restartConfig(model: ClusterModel, split: typeof splitConfig): unknown {
+export function restartConfig(model: ClusterModel): unknown {
   const {
     bootstrap: _b,
     defaultsVersion: _v,
@@ -138,5 +130,5 @@ export function restartConfig(model: ClusterModel, split: typeof splitConfig): u
     mysql,
     ...rest
   } = withoutRevisions(model, {});
-  return { ...rest, mysql: { ...mysql, config: split(mysql.config).restart } };
+  return { ...rest, mysql: { ...mysql, config: splitConfig(mysql.config).restart } };
 }

@@ -76,8 +76,6 @@ export interface ClusterModel {
   readonly durability: 'standard' | 'strict';
   /** The voters' PodDisruptionBudget allows no disruption for now. */
   readonly forbidsEvictions?: boolean;
-  /** An agent does not maintain the label `radondb.com/reads` yet. */
-  readonly lacksReadsLabel?: boolean;
   /** A policy or a user has changed a standard label of a member's pod. */
   readonly hasRelabeledPod?: boolean;
   readonly routing: CompleteMysqlClusterSpec['routing'];

@@ -10,7 +10,6 @@ import {
   statefulSetName,
   tlsSecretName,
 } from '@radondb/api';
-import { splitConfig, splitConfigAsOldAgent } from '@radondb/api/my-cnf';
 import { storeLabels } from '@radondb/api/v1';
 import { contentDigest } from '../../../content-digest.ts';
 import { restartConfig } from './config-map.ts';
@@ -33,8 +32,8 @@ import { storeAccess } from './store-access.ts';
  */
 export const REVISION_ANNOTATION = 'radondb.com/revision';
 /**
- * The same without the variables that only agents after 0.4.0 apply online. A pod is current if
- * either digest matches, so the pods of earlier releases, which lack this one, stay current.
+ * The same digest. In existing pods, the two can differ or this one can be absent, so a pod is
+ * current if either matches.
  */
 export const STATIC_REVISION_ANNOTATION = 'radondb.com/static-revision';
 /** The image of the init container, which an admission webhook may have rewritten in the pod. */
@@ -108,31 +107,30 @@ function templateOf(model: ClusterModel, part: Part) {
     ...model.pod.annotations,
     ...(model.restart === '' ? {} : { [RESTART_ANNOTATION]: model.restart }),
   };
-  const digestOf = (split: typeof splitConfig): string =>
-    contentDigest({
-      // Only the user's settings count, not how this release builds a pod from them. An operator
-      // upgrade must restart no database (ADR 50).
-      asked: { image: model.mysql.image, resources: part.resources, pod: model.pod },
-      labels,
-      annotations,
-      config: restartConfig(model, split),
-      secrets: model.secrets,
-      // Workload identity is injected only when a pod is created.
-      ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
-      ...(model.exporter && { exporter: model.exporter }),
-      // An inline script is updated in the running pods.
-      ...(model.initSql && { initSql: { ...model.initSql, sql: undefined } }),
-      ...(otherClaim(model) && { sourceClaim: model.sourceClaim }),
-      ...(model.sites && { link: model.sites.secretName }),
-    });
+  const revision = contentDigest({
+    // Only the user's settings count, not how this release builds a pod from them. An operator
+    // upgrade must restart no database (ADR 50).
+    asked: { image: model.mysql.image, resources: part.resources, pod: model.pod },
+    labels,
+    annotations,
+    config: restartConfig(model),
+    secrets: model.secrets,
+    // Workload identity is injected only when a pod is created.
+    ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
+    ...(model.exporter && { exporter: model.exporter }),
+    // An inline script is updated in the running pods.
+    ...(model.initSql && { initSql: { ...model.initSql, sql: undefined } }),
+    ...(otherClaim(model) && { sourceClaim: model.sourceClaim }),
+    ...(model.sites && { link: model.sites.secretName }),
+  });
   return {
     metadata: {
       labels: { ...mesh.labels, ...labels },
       annotations: {
         ...mesh.annotations,
         ...annotations,
-        [REVISION_ANNOTATION]: digestOf(splitConfigAsOldAgent),
-        [STATIC_REVISION_ANNOTATION]: digestOf(splitConfig),
+        [REVISION_ANNOTATION]: revision,
+        [STATIC_REVISION_ANNOTATION]: revision,
         [AGENT_ANNOTATION]: model.operator.agentImage,
       },
     },

@@ -4,7 +4,7 @@ import { clientService } from './service.ts';
 
 /** A replica that serves no reads is not ready, and so is not an endpoint. */
 export function replicasService(model: ClusterModel): DesiredObject {
-  const mayUsePrimary = model.ha.readFallback === 'primary' && model.lacksReadsLabel !== true;
+  const mayUsePrimary = model.ha.readFallback === 'primary';
   return clientService(model, {
     service: 'replicas',
     name: replicasServiceName(model.name),

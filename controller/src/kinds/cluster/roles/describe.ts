@@ -1,5 +1,4 @@
 /** The condition PrimaryPlaced and its warning event. Pure. */
-import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import { EVENT_REASONS } from '../actions.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
@@ -78,7 +77,7 @@ function verdictOf(context: PlacementContext, placement: Placement | null): Verd
 }
 
 /** Nothing is to be moved, which may be because the preference cannot take effect. */
-function whenPlaced({ cluster, roles, view }: PlacementContext, primary: string): Verdict {
+function whenPlaced({ cluster, roles }: PlacementContext, primary: string): Verdict {
   if (roles.withoutZone.length > 0)
     return no(
       R.zoneUnknown,
@@ -87,12 +86,6 @@ function whenPlaced({ cluster, roles, view }: PlacementContext, primary: string)
   const { members = [], zones = [] } = cluster.spec.primary?.preferred ?? {};
   if (members.length + zones.length > 0 && roles.election.preferred.length === 0)
     return no(R.preferredUnavailable, 'spec.primary.preferred selects no promotable voter.');
-  const older = membersLacking('roles-v1', view.readyVoters, (name) => view.members.get(name));
-  if (older.length > 0)
-    return no(
-      R.agentTooOld,
-      `The agent of ${older.join(', ')} ignores spec.primary in a failover, so a switchover may follow one. Restart the cluster to update it.`,
-    );
   const message = `${primary} is the primary, as spec.primary allows.`;
   return { status: 'True', reason: R.asPreferred, message };
 }

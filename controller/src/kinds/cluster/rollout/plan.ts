@@ -51,8 +51,7 @@ export function planRollout(options: {
   const why = whyNoneMatches(observation, voter.from, targets, differing);
   // A primary that refuses logins is an outage, which is ended as in a failover.
   if (why !== null && !refusesLogins(view, voter.from)) return { kind: 'wait', why, isHeld: true };
-  // Name the target: an older agent may choose a voter whose rows differ, and a current agent uses
-  // such a voter only if it is named.
+  // An agent switches over to a voter whose rows differ only if that voter is named.
   const [to = null] = (differing.length > 0 ? targets : [])
     .filter((it) => why !== null || matchesPrimary(differing, voter.from, it))
     .toSorted((a, b) => rankOf(election, a) - rankOf(election, b));

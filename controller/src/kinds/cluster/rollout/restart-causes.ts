@@ -4,15 +4,14 @@ import type { PodFacts, Restart } from '../facts/pods.ts';
 import { isAskedToRestart, isRequested } from '../facts/requests.ts';
 import { lacksRestart, type Revisions } from '../facts/revisions.ts';
 import { awaitsRolloutRestart } from '../facts/rollout-restart.ts';
+import { unsupportedMembers } from '../facts/unsupported.ts';
 import type { ObjectsPlan } from '../objects/plan.ts';
 import type { Observation } from '../observation.ts';
-import { AGENT_ANNOTATION, matchesTemplate } from '../resources/pod-template.ts';
-
-export const AGENT_UPDATE: Restart = {
-  cause: 'to update its agent before the MySQL upgrade',
-  // The upgrade asks for it only after its own wait for the window.
-  waitsForWindow: false,
-};
+import {
+  AGENT_ANNOTATION,
+  matchesTemplate,
+  STATIC_REVISION_ANNOTATION,
+} from '../resources/pod-template.ts';
 
 /** The event of a restart names the first cause that does not have to wait. */
 export function restartsOf(
@@ -21,9 +20,6 @@ export function restartsOf(
   wanted: {
     readonly objects: ObjectsPlan;
     readonly revisions: Revisions;
-    /** Members whose agents cannot reload their renewed certificates. */
-    readonly oldCertificates: readonly string[];
-    readonly oldAgents: readonly string[];
     /** Members whose file system is resized only when it is mounted again. */
     readonly remounts: readonly string[];
     readonly autoUpdates: boolean;
@@ -36,8 +32,15 @@ export function restartsOf(
     isAskedToRestart(observation, pod.uid) ||
     awaitsRolloutRestart(observation, pod.name) ||
     (isChanged && isRequested(observation, 'restart'));
+  const requested = isAsked && { cause: 'on request', waitsForWindow: false };
+  const update = wanted.autoUpdates &&
+    pod.annotations[AGENT_ANNOTATION] !== observation.operator.agentImage && {
+      cause: 'to update its agent',
+      waitsForWindow: true,
+    };
+  if (!hasKnownRevisions(pod, observation)) return [requested, update].filter((it) => it !== false);
   return [
-    isAsked && { cause: 'on request', waitsForWindow: false },
+    requested,
     wanted.remounts.includes(pod.name) && {
       cause: 'to resize its file system',
       waitsForWindow: false,
@@ -47,17 +50,17 @@ export function restartsOf(
       cause: 'because it started with an outdated ConfigMap',
       waitsForWindow: true,
     },
-    wanted.oldCertificates.includes(pod.name) && {
-      cause: 'to load the renewed certificates',
-      waitsForWindow: true,
-    },
-    wanted.oldAgents.includes(pod.name) && AGENT_UPDATE,
-    wanted.autoUpdates &&
-      pod.annotations[AGENT_ANNOTATION] !== observation.operator.agentImage && {
-        cause: 'to update its agent',
-        waitsForWindow: true,
-      },
+    update,
   ].filter((it) => it !== false);
+}
+
+/**
+ * An unsupported release computed its revisions differently, so a difference does not prove that
+ * the user has changed anything. The pod of a silent member is recognized by its annotations.
+ */
+function hasKnownRevisions({ name, annotations }: PodFacts, observation: Observation): boolean {
+  if (unsupportedMembers(observation).length > 0) return false;
+  return Boolean(observation.reports.get(name) ?? annotations[STATIC_REVISION_ANNOTATION]);
 }
 
 /** The pod was created from the current template, or from one that differs in nothing that it runs. */

@@ -42,10 +42,7 @@ export function canOverlap(
     Boolean(username && password) &&
     spec.replicas > 0 &&
     status.sites?.role !== 'Standby' &&
-    !isMigrating({ status }) &&
-    [...observation.reports.values()].every(
-      (it) => it === null || it.capabilities?.includes('application-secret-v2'),
-    )
+    !isMigrating({ status })
   );
 }
 

@@ -18,7 +18,7 @@ const MAX_BYTES = 32;
 /** The value of `PASSWORDS_ANNOTATION`: the passwords that the members were started with. */
 export function passwordsRevision(observation: Observation): string {
   const { current, recorded = current, isUsable } = readPasswords(observation);
-  const mayChange = isUsable && !hasMembers(observation) && !observation.keepsAgentImage;
+  const mayChange = isUsable && !hasMembers(observation);
   return mayChange ? current : recorded;
 }
 
@@ -47,8 +47,6 @@ export function checkPasswords(
 
 function alternative(observation: Observation, replicas: number, isUsable: boolean): string {
   const { name, namespace = 'default' } = observation.cluster.metadata;
-  if (observation.keepsAgentImage)
-    return 'The cluster keeps an earlier agent image, which may be unable to set new passwords. To use new ones, first configure the operator with an agent image in your registry';
   const run = (args: string): string =>
     `${observation.operator.isSingleMachine ? '' : 'kubectl '}radondb ${args} -n ${namespace}`;
   const reset = run(`reset-passwords ${name}`);

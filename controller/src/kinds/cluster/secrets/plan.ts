@@ -58,7 +58,7 @@ export function planSecrets(
   const digests = actions.length > 0 ? null : digestsOf(internal, credentials, tlsRevision);
   const pinned = pinnedRevision(observation, digests?.credentials ?? null);
   return {
-    actions: [...actions, ...eventsOf(observation, actions), ...ownership(observation, owner)],
+    actions: [...actions, ...eventsOf(actions), ...ownership(observation, owner)],
     digests: digests && { ...digests, credentials: pinned ?? digests.credentials },
     recorded: {
       pinsCredentials: pinned !== null,
@@ -68,22 +68,14 @@ export function planSecrets(
 }
 
 /**
- * The revision of existing pods includes a digest of the credentials. It stays as it is once the
- * agents reload them, so that neither a new password nor a new operator restarts a member.
+ * The revision of existing pods includes a digest of the credentials. It stays as it is, because the
+ * agents reload them. So neither a new password nor a new operator restarts a member.
  */
 function pinnedRevision(observation: Observation, current: string | null): string | null {
-  if (hasOldAgent(observation)) return null;
   const { cluster, objects, reports } = observation;
   const map = objects.get(objectKey('ConfigMap', configMapName(cluster.metadata.name)));
   const hasReport = [...reports.values()].some((report) => report !== null);
   return map?.metadata.annotations?.[CREDENTIALS_ANNOTATION] ?? (hasReport ? current : null);
-}
-
-/** An old agent reads the application's Secret only when it starts. */
-function hasOldAgent({ reports }: Observation): boolean {
-  return [...reports.values()].some(
-    (report) => report !== null && !report.capabilities?.includes('application-secret-v1'),
-  );
 }
 
 /** Secrets that the data depends on stay as long as its volumes do, also where Argo CD prunes. */
@@ -123,7 +115,7 @@ function rotationOf({ objects }: Observation, name: string): string {
 }
 
 /** The events must not contain a password. */
-function eventsOf(observation: Observation, actions: readonly Action[]): readonly Action[] {
+function eventsOf(actions: readonly Action[]): readonly Action[] {
   const event = (reason: keyof typeof EVENT_REASONS, action: string, note: string): Action => ({
     do: 'event',
     event: { type: 'Normal', reason: EVENT_REASONS[reason], action, note },
@@ -140,9 +132,8 @@ function eventsOf(observation: Observation, actions: readonly Action[]): readonl
       ];
     }
     if (action.do === 'rotate-credentials') {
-      const note = hasOldAgent(observation)
-        ? 'The new password takes effect after a rolling restart'
-        : 'The new password takes effect without a restart, when the Secret reaches the primary';
+      const note =
+        'The new password takes effect without a restart, when the Secret reaches the primary';
       return [event('credentialsRotated', 'Rotate', note)];
     }
     return [];

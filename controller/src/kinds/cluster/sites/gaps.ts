@@ -25,7 +25,7 @@ export function siteGaps(
   const certificates =
     links.length === 0
       ? before.filter(({ type }) => type === 'SiteCertificatesMatch')
-      : certificateGap(spec, links, names.peer);
+      : certificateGap(spec, links);
   return { conditions: [...certificates, ...backupGap(observation, spec, links, names)] };
 }
 
@@ -48,28 +48,15 @@ function backupGap(
   return [{ type: 'SiteBackupsMatch', status: 'False', reason, message }];
 }
 
-function certificateGap(
-  { tls }: Spec,
-  links: readonly LinkReport[],
-  peer: string,
-): readonly ConditionDraft[] {
-  const mismatch = (reason: string, message: string): readonly ConditionDraft[] => [
-    { type: 'SiteCertificatesMatch', status: 'False', reason, message },
-  ];
+function certificateGap({ tls }: Spec, links: readonly LinkReport[]): readonly ConditionDraft[] {
   const theirs = links.find((it) => it.peerProfile?.extraNames)?.peerProfile?.extraNames;
-  if (theirs === undefined)
-    return mismatch(
-      R.peerCaUnknown,
-      `The CA bundle does not follow the CAs of site ${peer}, so clients that verify TLS can fail there. The agents of one site are too old to exchange them: upgrade the operator and run radondb restart at both sites.`,
-    );
+  if (theirs === undefined) return [];
   // An IP address usually belongs to one site. It is the DNS name that moves.
   const ours = tls?.extraNames ?? [];
   const names = [...new Set([...ours, ...theirs])]
     .filter((name) => isIP(name) === 0 && ours.includes(name) !== theirs.includes(name))
     .sort();
   if (names.length === 0) return [];
-  return mismatch(
-    R.extraNamesDiffer,
-    `Only one site has ${names.join(', ')} in spec.tls.extraNames. A client that verifies such a name rejects the other site. List the same DNS names at both sites.`,
-  );
+  const message = `Only one site has ${names.join(', ')} in spec.tls.extraNames. A client that verifies such a name rejects the other site. List the same DNS names at both sites.`;
+  return [{ type: 'SiteCertificatesMatch', status: 'False', reason: R.extraNamesDiffer, message }];
 }

@@ -1,5 +1,4 @@
 /** Plans the Secrets, then the objects, then the pods. Each waits for the one before it. Pure. */
-import { isReaderName } from '@radondb/api';
 import type { Action } from '../actions.ts';
 import { planHeld } from '../copy/held.ts';
 import { type PodFacts, podFacts } from '../facts/pods.ts';
@@ -71,7 +70,7 @@ export function planMembers(spec: ResolvedSpec, tls: TlsPlan): MembersPlan {
   const stop = planHibernation(observation, cluster, pods, objects.actions, ddl);
 
   const revisions: Revisions = clusterConfig(model);
-  const { scheduled, due, step } = planRestarts(active, { model, objects, revisions }, tls);
+  const { scheduled, due, step } = planRestarts(active, { model, objects, revisions });
   const rollout = stop.wait ?? step;
   // A pod that waits for the maintenance window still gets settings, and readers come and go.
   const stays = (pod: PodFacts): boolean =>
@@ -80,10 +79,6 @@ export function planMembers(spec: ResolvedSpec, tls: TlsPlan): MembersPlan {
     .filter((pod) => stays(pod) && !pod.isTerminating)
     .map(({ name }) => name)
     .filter((name) => lacksSettings(observation.reports.get(name), revisions));
-  // An upgrade of MySQL has updated the agents first.
-  const isUpgrading =
-    upgrade.status?.members === undefined &&
-    pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
 
   const storage = planStorage({ ...active, model, fit, rollout, isWindowOpen: windowState.isOpen });
   const upgrading = effectsOf(upgrade);
@@ -99,7 +94,7 @@ export function planMembers(spec: ResolvedSpec, tls: TlsPlan): MembersPlan {
     ...planSites(observation, model),
     ...secrets.actions,
     ...snapshots.withClaims(stop.actions),
-    ...planVoters(observation, cluster, persisted, isUpgrading, storage.voters),
+    ...planVoters(observation, cluster, persisted, storage.voters),
     ...unset.map(
       (member): Action => ({ do: 'configure', member, request: configureRequest(model) }),
     ),

@@ -5,9 +5,8 @@ import type { ClusterView } from '@radondb/api/status';
 import { autoscaleSettings } from '../autoscale/plan.ts';
 import type { PodFacts } from '../facts/pods.ts';
 import type { WindowState } from '../maintenance/window-state.ts';
-import { lacksReadsLabel } from '../objects/read-fallback.ts';
 import type { Observation } from '../observation.ts';
-import { mayLoadHashing, namesOf, type PersistedState } from '../persisted-state.ts';
+import { namesOf, type PersistedState } from '../persisted-state.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { electionSettings, selectRoles } from '../roles/select.ts';
 import { ddlOfVoters } from '../rollout/ddl-wait.ts';
@@ -37,10 +36,8 @@ export function completeModel(active: ActiveCluster, declared: ClusterModel) {
   const autoscale = autoscaleSettings(observation, cluster);
   const sized: ClusterModel = {
     ...declared,
-    classicHashing: declared.classicHashing && mayLoadHashing(observation, persisted),
     forbidsEvictions: ddl !== null || upgrade.forbidsEvictions || hidesLag(declared, view),
     reachedSeries: upgrade.mysqlVersion,
-    lacksReadsLabel: lacksReadsLabel(observation),
     storage: { ...declared.storage, size: fit.claimSize },
     ha: { ...declared.ha, ...haSettingsIn({ election, autoscale }) },
   };

@@ -12,10 +12,9 @@ import { afterDdl } from '../rollout/ddl-wait.ts';
 import { withinBudget } from '../rollout/disruption-budget.ts';
 import type { RolloutStep } from '../rollout/next-step.ts';
 import { afterFlush, deletePod } from '../rollout/planned-stop.ts';
-import { AGENT_UPDATE, restartsOf } from '../rollout/restart-causes.ts';
+import { restartsOf } from '../rollout/restart-causes.ts';
 import { needsRemount } from '../storage/expansion.ts';
 import { unlessAtRisk } from '../storage/terminating.ts';
-import type { TlsPlan } from '../tls/plan.ts';
 import { effectsOf } from '../upgrade/plan.ts';
 import { planGuardedRollout } from '../upgrade/rollout.ts';
 import type { ActiveCluster } from './model.ts';
@@ -27,7 +26,6 @@ export function planRestarts(
     readonly objects: ObjectsPlan;
     readonly revisions: Revisions;
   },
-  tls: TlsPlan,
 ): {
   readonly scheduled: ScheduledRestarts;
   readonly due: readonly PodFacts[];
@@ -36,8 +34,6 @@ export function planRestarts(
   const { observation, cluster, persisted, upgrade, view, windowState } = active;
   const causes = {
     ...wanted,
-    oldCertificates: tls.outdated,
-    oldAgents: upgrade.outdated ?? [],
     remounts: namesOf(persisted).members.filter((member) => needsRemount(observation, member)),
     // An upgrade to another series restarts every member anyway, in an order of its own.
     autoUpdates: cluster.spec.maintenance?.autoUpdate === true && upgrade.status === undefined,
@@ -49,8 +45,7 @@ export function planRestarts(
     model: wanted.model,
     restartsOf: (pod) => restartsOf(pod, observation, causes),
   });
-  // An update of the agents counts as a step of the upgrade, not as a pending restart.
-  const due = scheduled.pods.filter(({ restart }) => restart && restart !== AGENT_UPDATE);
+  const due = scheduled.pods.filter(({ restart }) => restart !== undefined);
   const first = planGuardedRollout({ ...active, ...wanted, pods: scheduled.pods }, upgrade);
   const next = wanted.model.ha.waitForDDL ? afterDdl(first, view) : first;
   // The budget of a held upgrade would block its own restarts, and no eviction competes with them.

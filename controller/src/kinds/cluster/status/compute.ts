@@ -25,9 +25,9 @@ import { objectKey } from '@radondb/kube/clusters';
 import { clockConditions } from '../facts/clocks.ts';
 import type { PodFacts } from '../facts/pods.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
+import { unsupportedConditions } from '../facts/unsupported.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { migrationConditions } from '../migration/conditions.ts';
-import { describeIgnoredFallback } from '../objects/read-fallback.ts';
 import type { Observation } from '../observation.ts';
 import type { QuorumLoss } from '../operations/quorum-loss.ts';
 import type { PersistedState } from '../persisted-state.ts';
@@ -39,9 +39,7 @@ import { votersNeeded } from '../storage/state.ts';
 import { emptySiteConditions } from './empty-site.ts';
 import { failedAgentConditions } from './failed-agents.ts';
 import { foreignKeyConditions } from './foreign-keys.ts';
-import { describeIgnoredFields } from './ignored-fields.ts';
 import { initSqlConditions } from './init-sql.ts';
-import { describeMissingLogs } from './logs.ts';
 import { memoryConditions } from './memory.ts';
 import { withOomCauses } from './out-of-memory.ts';
 import { placementConditions } from './placement.ts';
@@ -167,10 +165,9 @@ function conditions(
       : []),
     ...clockConditions(observation),
     ...controllerConditions(input),
-    ...withIgnoredFields(input),
-    ...withoutLogs(input),
     ...input.features.conditions,
     ...notApplied(input),
+    ...unsupportedConditions(observation),
     ...more,
     ...(proxy.condition ? [proxy.condition] : []),
   ];
@@ -296,28 +293,6 @@ function controllerConditions(input: ClusterStatusInput): readonly ConditionDraf
   }
   const isHibernating = input.cluster?.spec.replicas === 0;
   return [paused, ...restarts(isHibernating ? { kind: 'done' } : rollout, input.unset)];
-}
-
-function withIgnoredFields({
-  cluster,
-  observation,
-  rollout,
-}: ClusterStatusInput): readonly ConditionDraft[] {
-  const message =
-    describeIgnoredFields(cluster, observation.reports) ??
-    describeIgnoredFallback(cluster, observation);
-  if (message === null || rollout?.kind !== 'done') return [];
-  return [{ type: 'ConfigApplied', status: 'False', reason: R.agentTooOld, message }];
-}
-
-function withoutLogs({
-  cluster,
-  observation,
-  rollout,
-}: ClusterStatusInput): readonly ConditionDraft[] {
-  const message = describeMissingLogs(cluster, observation.reports);
-  if (message === null || rollout?.kind !== 'done') return [];
-  return [{ type: 'ConfigApplied', status: 'False', reason: R.logsNeedRestart, message }];
 }
 
 function notApplied({ observation }: ClusterStatusInput): readonly ConditionDraft[] {

@@ -1,17 +1,15 @@
 /** Applies the growth decision to every volume of a cluster. Pure. */
-import type { VolumeReport } from '@radondb/api/agent-protocol';
 import type { Action } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { claimAction } from './claims.ts';
-import { decideGrowth, type GrowthInput, usedShare } from './growth.ts';
+import { decideGrowth, usedShare } from './growth.ts';
 import { type Notice, STORAGE_REASONS } from './reasons.ts';
 import { podOf, type StorageState, volumesOf } from './state.ts';
 import { hasOldClass, MIB } from './volume.ts';
 
 /** The kubelet resizes a mounted file system within two minutes, if the driver can. */
 const RESTART_AFTER_MS = 5 * 60_000;
-const MEASURED_WITHIN_MS = 30_000;
 /** A volume is checked again before it can fill up at this rate. */
 const FASTEST_BYTES_PER_MS = (200 * MIB) / 1_000;
 const SHORTEST_PAUSE_MS = 1_000;
@@ -36,7 +34,7 @@ export function planExpansion(
   const plans = [...voters, ...volumesOf(observation, state.readers)]
     .filter(({ isTerminating }) => !isTerminating)
     .map((volume) => {
-      const usage = usageOf(observation, volume.member);
+      const usage = observation.reports.get(volume.member)?.volume ?? null;
       const { request, notice } = decideGrowth({
         volume,
         spec,
@@ -44,15 +42,14 @@ export function planExpansion(
         dataBytes,
         usualSize: claimSize,
       });
-      const measured: VolumeReport | null = usage === 'unsupported' ? null : usage;
       const mayGrow = spec.expand !== undefined && notice === undefined;
       const hasData = observation.reports.get(volume.member)?.disk?.hasData === true;
       return {
         action: claimAction({ model, spec, volume, voters, request, hasData }),
         // Moving to another class is the remedy for one that cannot expand.
         notice: notice && hasOldClass(volume, spec) ? { ...notice, stalls: false } : notice,
-        share: measured && usedShare(volume, measured),
-        freeBytes: mayGrow ? measured?.freeBytes : undefined,
+        share: usage && usedShare(volume, usage),
+        freeBytes: mayGrow ? usage?.freeBytes : undefined,
       };
     });
   const shares = plans.flatMap(({ share }) => share ?? []);
@@ -65,12 +62,6 @@ export function planExpansion(
     usedPercent: shares.length === 0 ? undefined : Math.floor(100 * Math.max(...shares)),
     checkAgainMs: Math.max(SHORTEST_PAUSE_MS, Math.floor(leastFree / FASTEST_BYTES_PER_MS)),
   };
-}
-
-function usageOf({ reports, nowMs }: Observation, member: string): GrowthInput['usage'] {
-  const report = reports.get(member) ?? null;
-  if (report === null) return null;
-  return report.volume ?? (nowMs - report.startedAtMs > MEASURED_WITHIN_MS ? 'unsupported' : null);
 }
 
 /** The member's storage driver resizes a file system only when it is mounted again. */

@@ -16,8 +16,8 @@ const COOL_DOWN =
 export interface GrowthInput {
   readonly volume: Volume;
   readonly spec: CompleteMysqlClusterSpec['storage'];
-  /** Null: the member does not answer. `unsupported`: its agent does not measure the volume. */
-  readonly usage: VolumeReport | 'unsupported' | null;
+  /** Null: the member has not measured its volume, or does not answer. */
+  readonly usage: VolumeReport | null;
   /** The size of the primary's data, if known. */
   readonly dataBytes: number | null;
   /** The size that new claims get. */
@@ -74,10 +74,6 @@ function byUsage(input: GrowthInput, expand: Expand, capacityBytes: number): Gro
     return requesting(volume, { size: upTo(bytesOf(usualSize)), why }, 'usage');
   }
   if (usage === null) return {};
-  if (usage === 'unsupported') {
-    const message = `The agent of ${volume.member} is older than the operator and does not measure its volume. Restart the cluster to update it.`;
-    return { notice: { reason: R.usageUnknown, message } };
-  }
   const share = usedShare(volume, usage);
   if (share === null) {
     const message = `${name} shares a larger file system, so expanding the claim would not add space. Remove spec.storage.expand, or use another StorageClass.`;

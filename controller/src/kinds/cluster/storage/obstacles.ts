@@ -33,7 +33,7 @@ export function replacementObstacle(
   if (behind !== undefined)
     return `the binary logs may still be needed (see the condition ${behind.type})`;
   if (view.members.get(log?.primary ?? '')?.volume?.dataBytes === undefined)
-    return 'the primary has not reported the size of its data (if this lasts, its agent is older than the operator: restart the cluster)';
+    return 'the primary has not reported the size of its data';
   return null;
 }
 

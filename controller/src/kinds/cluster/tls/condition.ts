@@ -5,7 +5,6 @@ import {
   certManagerName,
   PEER_CA_FILE,
   recordOf,
-  serverSecretName,
   tlsSecretName,
 } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
@@ -40,8 +39,7 @@ function conditionsOf(
   cluster: CompleteMysqlCluster | null,
   plan: TlsPlan,
 ): readonly ConditionDraft[] {
-  const { authority, behind, unable } = plan;
-  const { name } = observation.cluster.metadata;
+  const { authority, behind } = plan;
   const { serverSource: source, reports } = observation;
   const tls = cluster?.spec.tls;
   const rotation = rotationProgress(plan, observation.nowMs);
@@ -50,11 +48,6 @@ function conditionsOf(
   const failure = failureOf(observation, plan);
   if (failure !== null) return failure;
   const isRequired = tls?.mode === 'required';
-  const hasSecret = serverSecretName(name, storedSettings(authority)) !== null;
-  if (unable.length > 0 && (isRequired || hasSecret)) {
-    const message = `The agent of ${unable.join(', ')} is too old to apply spec.tls: restart the members (kubectl radondb restart ${name}).`;
-    return draftOf('False', R.tlsNeedsRestart, message);
-  }
   const pending = [...reports].flatMap(([member, report]) => {
     const hasOtherMode = cluster !== null && report?.tls?.required === !isRequired;
     return hasOtherMode || (report !== null && behind.includes(member)) ? [member] : [];

@@ -24,7 +24,6 @@ import {
 } from '../../../certificates/server-step.ts';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { mayIssueCertificates } from '../facts/clocks.ts';
-import { podFacts } from '../facts/pods.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { nonTerminatingNames, type Observation } from '../observation.ts';
@@ -54,12 +53,12 @@ export function planTls(
   const files = secretTexts(observation, tlsSecretName(name));
   const state = tlsStateOf(observation, members);
   const podRevision = authority?.[STATE_KEYS.podRevision] ?? certificatesDigest(files ?? {});
-  const isBusy = state.behind.length > state.outdated.length && state.refusal === null;
+  const isBusy = state.behind.length > 0 && state.refusal === null;
   // Running members trust no other CA, so a new one waits until they stop (stages/conflicts.ts).
   const mayNotCreate = cluster === null || nonTerminatingNames(observation, 'Pod').length > 0;
   if (members.length === 0 || (authority === null && mayNotCreate))
     return { ...state, actions: [], isBusy, podRevision };
-  const settings = cluster === null ? storedSettings(authority) : wantedSettings(cluster, state);
+  const settings = cluster === null ? storedSettings(authority) : wantedSettings(cluster);
   const { clusterDomain } = observation.operator;
   const names: Cluster = {
     name,
@@ -97,9 +96,6 @@ export function planTls(
       [PEER_CA_FILE]: peerCa,
       ...server,
     },
-    pods: podFacts(observation, members)
-      .filter((pod) => observation.reports.get(pod.name)?.tls === undefined)
-      .map(({ uid }) => uid),
   };
   const hasNewPeerCa = peerCa !== (state.authority[PEER_CA_FILE] ?? '');
   const isDue =
@@ -114,16 +110,10 @@ export function planTls(
   };
 }
 
-/**
- * New certificates would restart agents that cannot reload them. Those have no binlog endpoint
- * either, so its name is added only when no member is known to have such an agent.
- */
-function wantedSettings({ spec }: CompleteMysqlCluster, state: TlsState): TlsSettings {
-  const mayAdd =
-    state.unable.length === 0 || storedSettings(state.authority).binlogEndpoint === true;
+function wantedSettings({ spec }: CompleteMysqlCluster): TlsSettings {
   return {
     ...spec.tls,
-    binlogEndpoint: spec.binlog?.endpoint === true && mayAdd,
+    binlogEndpoint: spec.binlog?.endpoint === true,
     proxy: spec.routing.proxy?.enabled === true,
   };
 }
@@ -134,11 +124,11 @@ function foundOf({ serverSource }: Observation, secretName: string | null): Serv
 
 /** The reports say nothing about certificates that are not in the members' Secret yet. */
 function loadingOf(
-  { behind, unable, refusal }: TlsState,
+  { behind, refusal }: TlsState,
   { writeBundle }: CertificateDecision,
 ): Pick<ServerFacts, 'isSettled' | 'refusal'> {
   if (writeBundle) return { isSettled: false, refusal: null };
-  return { isSettled: behind.length + unable.length === 0, refusal };
+  return { isSettled: behind.length === 0, refusal };
 }
 
 function requestedRotation(observation: Observation): Rotation | undefined {

@@ -17,10 +17,6 @@ export interface TlsState {
   readonly authority: SecretTexts;
   /** Members and proxy pods that have not loaded the current certificates, or do not answer. */
   readonly behind: readonly string[];
-  /** Members whose agent is too old to reload certificates or to apply `spec.tls`. */
-  readonly unable: readonly string[];
-  /** Those of `unable` that must be restarted, because their certificates have changed. */
-  readonly outdated: readonly string[];
   /** A sentence on a member whose mysqld rejects the current certificates, so waiting is useless. */
   readonly refusal: string | null;
 }
@@ -32,15 +28,10 @@ export function tlsStateOf(observation: Observation, members: readonly string[])
   const cluster = observation.cluster.metadata.name;
   const authority = secretTexts(observation, authoritySecretName(cluster)) ?? {};
   const files = secretTexts(observation, tlsSecretName(cluster)) ?? {};
-  const earlier = authority[STATE_KEYS.earlierPods]?.split(' ') ?? [];
   const pods = podFacts(observation, members).filter((it) => it.isPlaced && !it.isTerminating);
   const reportOf = (name: string) => observation.reports.get(name) ?? null;
-  const unable = pods.filter(({ name }) => reportOf(name) !== null && !reportOf(name)?.tls);
-  const outdated = unable.filter(({ uid }) => earlier.includes(uid));
-  const behind = pods.filter((pod) =>
-    unable.includes(pod)
-      ? outdated.includes(pod)
-      : reportOf(pod.name)?.tls?.revision !== (files[TLS_FILES.revision] ?? ''),
+  const behind = pods.filter(
+    ({ name }) => reportOf(name)?.tls?.revision !== (files[TLS_FILES.revision] ?? ''),
   );
   const refusals = pods.flatMap(({ name }) => {
     const refused = reportOf(name)?.tls?.refused;
@@ -51,8 +42,6 @@ export function tlsStateOf(observation: Observation, members: readonly string[])
     authority,
     refusal: refusals[0] ?? null,
     behind: [...behind.map(({ name }) => name), ...proxiesBehind(observation)],
-    unable: unable.map(({ name }) => name),
-    outdated: outdated.map(({ name }) => name),
   };
 }
 

@@ -21,7 +21,6 @@ type Objects = Pick<Observation, 'objects' | 'cluster'>;
 /** The reasons of a waiting container that need the user's action. */
 const CANNOT_START = /^((Err)?Image|InvalidImageName|CrashLoop|(Create|Run)Container)/;
 
-/** An older agent tells its series only while its mysqld runs. */
 export function seriesOfMember(report: MemberReport | null | undefined): string | undefined {
   return report?.series ?? seriesOf(report?.mysql?.version);
 }

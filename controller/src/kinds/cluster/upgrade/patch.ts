@@ -106,7 +106,7 @@ function runningImages(observation: Observation): readonly string[] {
   return members.flatMap((it) => podImage(observation, it) ?? []);
 }
 
-/** The tag is preferred, because older agents report no fourth part. */
+/** The tag is preferred, because it is known while a member does not answer. */
 function olderVersions(observation: Observation, newest: string | undefined): readonly string[] {
   const versions = [...observation.reports].flatMap(([member, report]) => {
     const reported = /^\d+(\.\d+){2,3}/.exec(report?.mysql?.version ?? '')?.[0];

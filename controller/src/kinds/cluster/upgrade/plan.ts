@@ -25,7 +25,7 @@ type MysqlSpec = CompleteMysqlClusterSpec['mysql'];
 /** In these phases the pod template has had the new image. */
 const ROLLING = ['UpgradingReplicas', 'Held', 'UpgradingPrimary', 'Finishing', 'Failed'];
 
-export interface UpgradePlan extends Pick<Step, 'restartable' | 'outdated'> {
+export interface UpgradePlan extends Pick<Step, 'restartable'> {
   /** The cluster as it is applied now: its `spec.mysql` may still be that of the other series. */
   readonly cluster: CompleteMysqlCluster | null;
   /** The series below which the applied spec is a downgrade; null if there is none. */
@@ -72,7 +72,7 @@ export function planUpgrade(
   if (step === null) return { ...idle, status: undefined };
   const { cloning } = status;
   const mysql = mysqlFor(cloning?.version ?? step.template, { ...seen, status });
-  const { template: _template, restartable, outdated, ...progress } = step;
+  const { template: _template, restartable, ...progress } = step;
   const oldVoters = namesOf(persisted).voters.filter((name) =>
     status.members.every((it) => it.name !== name),
   );
@@ -87,7 +87,6 @@ export function planUpgrade(
     mysqlVersion,
     status: statusAfter(status, progress),
     ...(restartable && { restartable }),
-    ...(outdated && !cloning && { outdated }),
   };
 }
 

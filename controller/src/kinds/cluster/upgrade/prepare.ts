@@ -2,12 +2,10 @@
  * The checks before the pod template gets the new image (U1 and U2 in docs/design/upgrade.md).
  * Pure.
  */
-import { membersLacking } from '@radondb/api/agent-protocol';
 import { timeInName } from '@radondb/api/v1';
-import { objectKey } from '@radondb/kube/clusters';
 import { isUsable, type StoredBackup, taskOf } from '../../stored-backups.ts';
 import { openPrimary } from '../facts/open-primary.ts';
-import { installerImageOf } from '../rollout/agent-image.ts';
+import { unsupportedMembers } from '../facts/unsupported.ts';
 import { checkOf, describeFindings, lastCheckOf, type UpgradeContext } from './context.ts';
 import type { Step } from './types.ts';
 
@@ -22,8 +20,8 @@ export function prepare(context: UpgradeContext): Step | null {
 function waitingFor(context: UpgradeContext): Waiting | null {
   const { observation, status, view, members } = context;
   const primary = openPrimary(observation)?.member;
-  const older = forOlderAgents(context);
-  if (older !== null) return older;
+  if (unsupportedMembers(observation).length > 0)
+    return { phase: 'Blocked', message: 'Restart the members first, to update their agents.' };
   const begun = status.backup === undefined ? {} : { backup: status.backup };
   if (primary === undefined)
     return { phase: 'Checking', message: 'Waiting for a primary.', ...begun };
@@ -50,26 +48,6 @@ function waitingFor(context: UpgradeContext): Waiting | null {
     return { ...checking, message, restartable: down };
   }
   return isChecked ? null : checking;
-}
-
-/** An older agent has no precheck, and ignores series in elections. */
-function forOlderAgents(context: UpgradeContext): Waiting | null {
-  const { observation, members, status } = context;
-  const { reports, objects, operator } = observation;
-  const answering = members.filter((name) => reports.get(name));
-  const needed = context.spec.mysql.classicHashing ? 'classic-hashing-v1' : 'upgrade-v1';
-  const older = membersLacking(needed, answering, (name) => reports.get(name));
-  if (older.length === 0) return null;
-  const outdated = older.filter(
-    (name) =>
-      installerImageOf(objects.get(objectKey('Pod', name))?.['spec']) !== operator.agentImage,
-  );
-  if (outdated.length > 0) {
-    const message = `Restarting the members on MySQL ${status.from} first, to update their agents.`;
-    return forWindow(context) ?? { phase: 'Checking', message, outdated };
-  }
-  const message = `The agent of ${older.join(', ')} is too old to upgrade MySQL safely. Set the operator's agent image to the current release.`;
-  return { phase: 'Blocked', message };
 }
 
 /** A standby of the older series could stop at the first write of a newer primary. */

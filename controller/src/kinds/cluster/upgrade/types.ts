@@ -15,6 +15,4 @@ export interface Step extends Pick<UpgradeStatus, 'phase' | 'message' | 'finding
   readonly template: string;
   /** The members that the rolling restart may restart. Absent: all. */
   readonly restartable?: readonly string[];
-  /** Members that must be restarted to update their agents. */
-  readonly outdated?: readonly string[];
 }

@@ -1,7 +1,6 @@
 /** The check of a cluster's accounts, with a simulated agent that applies what it is asked. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { ApiError } from '@radondb/kube';
 import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { AccountSweeps } from '../../../../src/kinds/accounts/sweep/sweeps.ts';
@@ -41,7 +40,6 @@ function aCluster(account = {}, spec = {}) {
     conditions: [],
     messages: [],
     status: {},
-    capabilities: CAPABILITIES,
     defaultsVersion: 2,
     generation: 1,
     nowMs: 0,
@@ -88,7 +86,6 @@ function aCluster(account = {}, spec = {}) {
       defaultsVersion: world.defaultsVersion,
     };
     map.data['cluster.json'] = JSON.stringify(config);
-    const { capabilities } = world;
     const observation = {
       ...seen,
       cluster: {
@@ -98,7 +95,6 @@ function aCluster(account = {}, spec = {}) {
         status: { ...seen.cluster.status, copy: world.status.copy },
       },
       objects: new Map([...seen.objects, ['ConfigMap/demo-config', map]]),
-      reports: new Map([...seen.reports].map(([key, it]) => [key, { ...it, capabilities }])),
     };
     const status = { ...seen.cluster.status, ...world.status };
     const accounts = [];
@@ -230,13 +226,10 @@ describe('an account whose MysqlUser disappears', () => {
     assert.deepEqual(world.conditions, ['AccountsChecked=False CheckFailed']);
   });
 
-  it('is left alone by a paused cluster, a standby and an older agent', async () => {
+  it('is left alone by a paused cluster and a standby', async () => {
     const sites = { role: 'Standby', active: 'east' };
     for (const change of [{ spec: { paused: true } }, { status: { sites } }])
       assert.equal(await (await aLiveOne()).sweep({ users: [], ...change }), 'open orders');
-    const world = await aLiveOne();
-    assert.equal(await world.sweep({ users: [], capabilities: [] }), 'open orders');
-    assert.deepEqual(world.conditions, ['AccountsChecked=Unknown AgentTooOld']);
   });
 
   it('is only reported if that happened under a released operator', async () => {

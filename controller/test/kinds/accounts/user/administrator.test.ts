@@ -19,24 +19,14 @@ async function reconcile(world: World, namespace: string, more = {}) {
   return world.read(MYSQL_USERS, name);
 }
 
-test('an administrator waits, without a Secret, for an older primary or member', async () => {
+test('an administrator waits, without a Secret, for a member that is not confirmed', async () => {
   await using world = await World.open();
-  for (const [problem, expected] of [
-    [
-      { code: 'REFUSED', field: 'grants[0].privileges[0]', message: 'cannot be granted' },
-      /primary runs an older agent/,
-    ],
-    [
-      { code: 'WAITING', field: 'administrator', message: 'not confirmed for demo-2' },
-      /demo-2\. Other changes/,
-    ],
-  ] as const) {
-    world.answer = () => ({ ...DONE, done: false, problems: [problem] });
-    const user = await reconcile(world, 'shop');
-    assert.equal(conditionsOf(user).Ready, 'False AccountsNotProtected');
-    assert.match(messageOf(user), expected);
-    assert.equal(user.status.binding, undefined);
-  }
+  const problem = { code: 'WAITING', field: 'administrator', message: 'not confirmed for demo-2' };
+  world.answer = () => ({ ...DONE, done: false, problems: [problem] });
+  const user = await reconcile(world, 'shop');
+  assert.equal(conditionsOf(user).Ready, 'False AccountsNotProtected');
+  assert.match(messageOf(user), /demo-2\. Other changes/);
+  assert.equal(user.status.binding, undefined);
 });
 
 test('an invalid administrator is refused even if the webhook was bypassed', async () => {

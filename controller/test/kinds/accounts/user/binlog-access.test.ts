@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { MYSQL_CLUSTERS, MYSQL_USERS } from '@radondb/kube/resources';
 import { conditionsOf, messageOf, World } from '../world.ts';
 
@@ -23,10 +22,6 @@ test('the agent gets the entitlement, and the user says when the cluster cannot 
   ];
   assert.deepEqual(await stateOf(true), ['True EndpointDisabled', true]);
   await world.patch(MYSQL_CLUSTERS, CLUSTER, { spec: { binlog: { endpoint: true } } });
-  await world.setStatus(MYSQL_CLUSTERS, CLUSTER, { members: [{ name: 'demo-1' }] });
-  world.reports = { 'demo-1': { capabilities: [] } };
-  assert.deepEqual(await stateOf(true), ['True AgentTooOld', true]);
-  world.reports = { 'demo-1': { capabilities: CAPABILITIES } };
   assert.deepEqual(await stateOf(true), [undefined, true]);
   assert.deepEqual(await stateOf(), [undefined, undefined]);
 });

@@ -40,21 +40,29 @@ const withWebhook = (world, hook = {}, sinceMs = START_MS - 1_000) =>
       },
   });
 
-test('an older primary gets no policy, and locks the account instead', async () => {
-  await using world = await aWorld({ expiresAt: '2026-01-02T00:00:00Z' });
-  world.answer = (_member, { kind }) => (kind === 'ensureAccountV2' ? 'unknown kind' : DONE);
-  await world.reconcileUser('shop/app');
-  assert.deepEqual(kinds(world), ['ensureAccountV2', 'lockAccount']);
-  assert.equal(conditionsOf(user(world)).Ready, 'False PolicyNotEnforced');
-  assert.match(messageOf(user(world)), /newer agent .* The account is locked\.$/);
-  assert.equal(world.read(SECRETS, SECRET), undefined);
-
-  await world.patch(MYSQL_USERS, NAME, {
-    spec: { expiresAt: null, lockout: { failedLogins: 3, days: 1 } },
-  });
-  await world.reconcileUser('shop/app');
-  assert.deepEqual(kinds(world), ['ensureAccountV2']);
-  assert.equal(conditionsOf(user(world)).Ready, 'False PolicyNotEnforced');
+test('while a member is unsupported, nothing that its agent must enforce is sent', async () => {
+  const report = (world, conditions) =>
+    world.setStatus(MYSQL_CLUSTERS, { namespace: 'shop', name: 'demo' }, { conditions });
+  for (const [spec, meanwhile] of [
+    [{ expiresAt: '2026-01-02T00:00:00Z' }, ['lockAccount']],
+    [{ audit: 'WithValues' }, ['lockAccount']],
+    [{ lockout: { failedLogins: 3, days: 1 } }, []],
+    [{ administrator: true }, []],
+    [{ binlogAccess: true }, []],
+    [{ hosts: ['10.0.0.0/8'] }, []],
+  ]) {
+    await using world = await aWorld({});
+    await report(world, [{ type: 'ConfigApplied', status: 'False', reason: 'AgentTooOld' }]);
+    await world.reconcileUser('shop/app');
+    assert.deepEqual(kinds(world), ['ensureAccount']);
+    await world.patch(MYSQL_USERS, NAME, { spec });
+    await world.reconcileUser('shop/app');
+    assert.deepEqual(kinds(world), meanwhile);
+    assert.equal(conditionsOf(user(world)).Ready, 'False AgentTooOld');
+    await report(world, []);
+    await world.reconcileUser('shop/app');
+    assert.equal(conditionsOf(user(world)).Ready, 'True InForce');
+  }
 });
 
 test('an account is reported as expired at its time', async () => {
@@ -162,8 +170,7 @@ test('an expiry that no agent has accepted is not reported as in effect', async 
   await using world = await aWorld({ expiresAt: '2025-01-01T00:00:00Z' });
   world.answer = () => 'unknown kind';
   await world.reconcileUser('shop/app');
-  assert.equal(conditionsOf(user(world)).Ready, 'False PolicyNotEnforced');
-  assert.match(messageOf(user(world)), /not locked yet/);
+  assert.equal(conditionsOf(user(world)).Ready, 'False PrimaryNotReachable');
 });
 
 test('an expired account is not Ready in a paused cluster', async () => {

@@ -114,10 +114,10 @@ test('the minimum is kept, also through a pause', async () => {
   assert.equal(statusOf(world).autoscale?.readers, 1);
 });
 
-test('no reader is removed while an older agent reports no load', async () => {
+test('no reader is removed while a member reports no load', async () => {
   const world = await aRunningCluster({ readers: { replicas: 1, autoscale: POLICY } });
   await pass(world, 12, TURN_MS);
-  assert.equal(scaling(world), 'False AgentTooOld');
+  assert.equal(scaling(world), 'Unknown LoadUnknown');
   assert.equal(statusOf(world).autoscale?.trend, undefined);
   assert.equal(statusOf(world).readyMembers, '4/4');
 });

@@ -274,12 +274,11 @@ describe('a cluster at home', () => {
       planCopy({ ...seen, ...change }, applyDefaults(seen.cluster)).isHeld;
     const changes = [
       {},
-      { keepsAgentImage: true },
       { cluster: { ...seen.cluster, status } },
       { restores: [{ status: { phase: 'Restored' } }] },
       { reports: new Map() },
     ];
-    assert.deepEqual(changes.map(isHeldWith), [true, false, false, false, false]);
+    assert.deepEqual(changes.map(isHeldWith), [true, false, false, false]);
   });
 
   it('starts one new timeline on request, when every voter answers, and keeps its CA', async () => {

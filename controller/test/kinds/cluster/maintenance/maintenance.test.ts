@@ -120,13 +120,6 @@ test('a requested restart does not wait', async () => {
   assert.deepEqual(restarts(world).slice(1), ROLLOUT);
 });
 
-test('a new application password takes effect without waiting', async () => {
-  const world = await waiting();
-  ask(world, 'rotate-credentials', 'one');
-  await pass(world, 10);
-  assert.equal(statusOf(world).maintenance?.pending, undefined);
-});
-
 test('a budget that no controller has computed, as in a local cluster, holds nothing up', async () => {
   const world = await aRunningCluster();
   const conditions = [{ type: 'Ready', status: 'True' }];

@@ -8,6 +8,7 @@ import {
   PODS,
   STATEFUL_SETS,
 } from '@radondb/kube/resources';
+import { pass } from '../support/passing-time.ts';
 import { converge, reconcileOnce } from '../support/reconcile-once.ts';
 import { at, World } from '../support/world.ts';
 
@@ -47,13 +48,14 @@ suite('readers', () => {
     );
   });
 
-  test('join only when all voters run the current agent', async () => {
+  test('join only when no voter runs an unsupported agent', async () => {
     const world = await aClusterWith({});
-    world.spec({ readers: { replicas: 1 }, mysql: { config: { table_open_cache: 9 } } });
-    const outdated = world.revisions()[0];
-    world.onDelete = () => assert.deepEqual(world.readers, []);
+    world.unsupported.add('demo-1');
+    world.spec({ readers: { replicas: 1 } });
+    await pass(world, 5);
+    assert.deepEqual(world.readers, []);
+    world.unsupported.clear();
     await converge(world);
-    assert.ok(!world.revisions().includes(outdated ?? ''));
     assert.equal(world.readers.length, 1);
   });
 

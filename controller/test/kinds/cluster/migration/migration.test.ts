@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyDefaults } from '@radondb/api';
-import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { migrationConditions } from '../../../../src/kinds/cluster/migration/conditions.ts';
 import { planMigration } from '../../../../src/kinds/cluster/migration/plan.ts';
 import { migrationSettings } from '../../../../src/kinds/cluster/migration/settings.ts';
@@ -29,7 +28,6 @@ const aReport = (member, migration, more = {}) => ({
   log: { epoch: 2, phase: 'open', primary: 'demo-0' },
   raft: { appliedIndex: 9 },
   findings: [],
-  capabilities: ['migration-v1'],
   ...(migration && {
     migration: { revision: SETTINGS.revision, stage: 'following', ...migration },
   }),
@@ -79,10 +77,9 @@ test('a member that is behind does not turn the status back', () => {
   assert.equal(plan([aReport('demo-1', {})], aCluster({ status })).status.phase, 'CuttingOver');
 });
 
-test('volumes with other data are used, and an agent that cannot migrate is reported', () => {
+test('volumes with other data are used', () => {
   const primary = aReport('demo-0', null, { state: 'primary' });
   assert.equal(plan([primary]).status.phase, 'Skipped');
-  assert.equal(plan([{ ...primary, capabilities: [] }]).status.reason, 'AgentTooOld');
 });
 
 test('a cluster is Ready only while it could cut over', () => {
@@ -116,7 +113,6 @@ test('a cluster is Ready only while it could cut over', () => {
 });
 
 const COMPLETED = { stage: 'completed', completed: { at: '', gtids: '' } };
-const WATCHING = { capabilities: ['migration-v1', 'source-watch-v1'] };
 
 test('the cutover names the accounts that cannot log in, once', () => {
   const accountsWithoutLogin = ["'late'@'%' (mysql_native_password)"];
@@ -131,22 +127,18 @@ test('the cutover names the accounts that cannot log in, once', () => {
 
 test('members watch the source until the field is removed, and then forget its password', () => {
   const reports = [
-    aReport('demo-0', COMPLETED, WATCHING),
-    aReport('demo-1', { ...COMPLETED, revision: null }, WATCHING),
-    aReport('demo-2', { ...COMPLETED, revision: null }),
+    aReport('demo-0', COMPLETED),
+    aReport('demo-1', { ...COMPLETED, revision: null }),
   ];
   const cluster = aCluster({ status: { migration: { phase: 'Completed' } } });
   const told = (migration) => {
     const observation = { cluster, reports: new Map(reports.map((it) => [it.member, it])) };
-    const { actions, conditions } = planMigration({ ...observation, migration }, cluster);
+    const { actions = [], conditions = [] } = planMigration({ ...observation, migration }, cluster);
     return [...actions.flatMap((it) => it.members), ...conditions.map((it) => it.type)];
   };
   assert.deepEqual(told(SETTINGS), ['demo-1']);
   assert.deepEqual(told(undefined), ['demo-0']);
   assert.deepEqual(told(migrationSettings(cluster, null)), ['SourceWatched']);
-  reports[2].state = 'primary';
-  assert.deepEqual(told(SETTINGS), ['demo-1', 'SourceWatched']);
-  assert.deepEqual(told(undefined), ['demo-0']);
 });
 
 test('a cutover waits for the restart that a change of the settings needs', () => {
@@ -162,19 +154,4 @@ test('a cutover waits for the restart that a change of the settings needs', () =
   assert.deepEqual(held.actions[0], { do: 'set-migration', members: ['demo-0'], isHeld: true });
   assert.match(held.fields.migration.message, /demo-0 must first restart/);
   assert.deepEqual(planFor('new').actions[0], { do: 'set-migration', members: ['demo-0'] });
-});
-
-test('an agent that would ignore a field gets no settings, and blocks the migration', () => {
-  const current = { capabilities: CAPABILITIES };
-  const reports = [aReport('demo-0', {}, current), aReport('demo-1', {})];
-  for (const [wishes, field] of [
-    [{ migrate: { schemas: { exclude: ['logs'] } } }, /demo-1 .* spec.bootstrap.migrate.schemas/],
-    [{ migration: { verifyLoadPercent: 5 } }, /demo-1 .* spec.migration.verifyLoadPercent/],
-  ]) {
-    const cluster = aCluster(wishes);
-    const { status, actions } = plan(reports, cluster, migrationSettings(cluster, aSecret(LOGIN)));
-    assert.equal(status.reason, 'AgentTooOld');
-    assert.match(status.message, field);
-    assert.deepEqual(actions.find((it) => it.do === 'set-migration').members, ['demo-0']);
-  }
 });

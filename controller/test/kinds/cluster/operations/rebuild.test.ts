@@ -64,14 +64,6 @@ suite('a rebuild that is asked for by annotation', () => {
       (world: World) => world.remove(PODS, 'demo-1'),
     ],
     [
-      'names a member with an older agent',
-      'a member=demo-1',
-      /an earlier version.*restart the member first/,
-      (world: World) => {
-        world.oldAgents = true;
-      },
-    ],
-    [
       'is refused by the member',
       'a member=demo-1',
       /demo-2 has not yet received all that the primary has; then retry with another ID/,

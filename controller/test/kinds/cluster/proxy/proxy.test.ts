@@ -26,7 +26,6 @@ import { reconcileOnce } from '../support/reconcile-once.ts';
 import { dataOf, World } from '../support/world.ts';
 
 const ON = { routing: { proxy: { enabled: true } } };
-const CAPABLE = ['proxy-v1', 'application-secret-v1'];
 const file = (world, key, secret = 'demo-proxy') => dataOf(world.get(SECRETS, secret), key);
 const hosts = (world) =>
   ['host', 'any-host'].map((it) => file(world, it, 'demo-credentials').split('.')[0]);
@@ -57,7 +56,6 @@ function startPods(world, ...names) {
 
 async function aProxiedCluster(spec = {}) {
   const world = await aRunningCluster(spec);
-  world.capabilities = CAPABLE;
   world.spec(ON);
   await run(world);
   startPods(world, 'a', 'b');
@@ -65,7 +63,7 @@ async function aProxiedCluster(spec = {}) {
   return world;
 }
 
-test('waits for new agents, is named once it is ready, and restarts no member', async () => {
+test('is named once it is ready, and restarts no member', async () => {
   const world = await aRunningCluster();
   const ofMembers = () => [
     world.get(STATEFUL_SETS, 'demo').spec,
@@ -73,8 +71,6 @@ test('waits for new agents, is named once it is ready, and restarts no member', 
   ];
   const before = ofMembers();
   world.spec(ON);
-  assert.deepEqual([await run(world), deployed(world)], ['False AgentTooOld', undefined]);
-  world.capabilities = CAPABLE;
   assert.equal(await run(world), 'False ProxyUnavailable');
   assert.deepEqual(
     [ready(world), ...hosts(world)],
@@ -108,43 +104,11 @@ test('waits for new agents, is named once it is ready, and restarts no member', 
 
 test('a new cluster names it from the start, and is not Ready without it', async () => {
   const world = new World(ON);
-  world.capabilities = CAPABLE;
   await run(world);
   assert.deepEqual(
     [ready(world), ...hosts(world)],
     ['False ProxyUnavailable', 'demo-proxy', 'demo-proxy'],
   );
-});
-
-test('does not count copied pods of another image, which can refuse TLS clients', async () => {
-  const world = await aProxiedCluster();
-  const { spec } = deployed(world).template;
-  const copy = (name, image) => {
-    const [container] = spec.containers;
-    const command = container.command.map((it) => it.replace(/^(--namespace=).*/, '$1original'));
-    const containers = [{ ...container, command, ...(image && { image }) }];
-    world.put(PODS, { ...world.get(PODS, name), spec: { ...spec, containers } });
-  };
-  for (const name of ['a', 'b']) copy(name);
-  assert.equal(await run(world), 'True ProxyAvailable');
-  for (const name of ['a', 'b']) copy(name, 'example.com/agent:0.4.0');
-  assert.deepEqual(
-    [await run(world), ready(world)],
-    ['False ProxyUnavailable', 'False ProxyUnavailable'],
-  );
-  // The Service still sends clients to the last copied pod.
-  const copies = world.proxies;
-  startPods(world, 'c', 'd');
-  world.proxies.push(...copies);
-  world.put(PODS, { ...world.get(PODS, 'a'), spec });
-  assert.deepEqual(
-    [await run(world), ready(world)],
-    ['False ProxyDegraded', 'True AllMembersReady'],
-  );
-  const { message } = world.cluster.status.conditions.find(({ type }) => type === 'ProxyReady');
-  assert.match(message, /refuse TLS clients.*: b\. .*kubectl rollout status deploy\/demo-proxy/);
-  world.put(PODS, { ...world.get(PODS, 'b'), spec });
-  assert.equal(await run(world), 'True ProxyAvailable');
 });
 
 test('old RBAC rules matter only to a cluster with the field', async () => {
@@ -164,7 +128,6 @@ test('old RBAC rules matter only to a cluster with the field', async () => {
 
 test("a user's own Service of that name is neither changed nor named", async () => {
   const world = new World(ON);
-  world.capabilities = CAPABLE;
   const own = world.put(SERVICES, { kind: 'Service', metadata: { name: 'demo-proxy' } });
   assert.equal(await run(world), 'False ProxyUnavailable');
   assert.ok(world.events.some(({ reason }) => reason === 'NameTaken'));
@@ -256,7 +219,6 @@ test('its pods leave a lost node before the members do, and wait for a load bala
 
 test('an older cluster gets those timings only from its spec', async () => {
   const world = await aRunningCluster();
-  world.capabilities = CAPABLE;
   const map = world.get(CONFIG_MAPS, 'demo-config');
   const config = JSON.stringify({ ...JSON.parse(map.data['cluster.json']), defaultsVersion: 4 });
   world.put(CONFIG_MAPS, { ...map, data: { ...map.data, 'cluster.json': config } });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { aRunningCluster, restarts } from '../support/a-running-cluster.ts';
 import { converge, reconcileOnce } from '../support/reconcile-once.ts';
@@ -18,7 +17,6 @@ async function look(world) {
 suite('spec.readOnly', () => {
   test('is reported as in force only when the primary says so, and then through a failover', async () => {
     const world = await aRunningCluster();
-    world.capabilities = CAPABILITIES;
     assert.equal(conditionOf(world), undefined);
     world.spec({ readOnly: true });
     assert.equal(await look(world), 'False ReadOnlyPending');
@@ -47,16 +45,8 @@ suite('spec.readOnly', () => {
     assert.equal(await look(world), 'False ReadWrite');
   });
 
-  test('says that older agents cannot do it', async () => {
-    const world = await aRunningCluster();
-    world.spec({ readOnly: true });
-    assert.equal(await look(world), 'False AgentTooOld');
-    assert.ok(!world.readOnly);
-  });
-
   test('is not sent while the cluster is paused', async () => {
     const world = await aRunningCluster();
-    world.capabilities = CAPABILITIES;
     world.spec({ readOnly: true, paused: true });
     assert.equal(await look(world), 'False ReadOnlyPending');
     assert.ok(!world.readOnly);

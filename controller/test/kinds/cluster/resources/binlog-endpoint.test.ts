@@ -10,7 +10,7 @@ const ON = { binlog: { endpoint: true } };
 const configOf = (world) =>
   JSON.parse(dataOf(world.get(CONFIG_MAPS, 'demo-config'), 'cluster.json'));
 
-test('the endpoint is enabled and disabled without a restart, even of older agents', async () => {
+test('the endpoint is enabled and disabled without a restart', async () => {
   const world = await aRunningCluster({ networkPolicy: { clients: [{ podSelector: {} }] } });
   const [config, set] = [configOf(world), world.get(STATEFUL_SETS, 'demo').spec];
   const isAdmitted = () =>
@@ -29,7 +29,7 @@ test('the endpoint is enabled and disabled without a restart, even of older agen
   assert.deepEqual(world.get(STATEFUL_SETS, 'demo').spec, set);
   const { status } = world.cluster;
   assert.equal(status.endpoints.binlog, 'demo-binlog.shop.svc:3306');
-  assert.equal(condition(status, 'BinlogEndpointReady'), 'False AgentTooOld');
+  assert.equal(condition(status, 'BinlogEndpointReady'), 'Unknown EndpointStarting');
   assert.equal(condition(status, 'Ready'), 'True AllMembersReady');
 
   world.spec({ binlog: { endpoint: false } });

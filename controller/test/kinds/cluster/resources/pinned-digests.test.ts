@@ -6,7 +6,6 @@ import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { CLUSTER_CONFIG_FILE, LATEST_DEFAULTS_VERSION } from '@radondb/api';
-import { contentDigest } from '../../../../src/content-digest.ts';
 import { configMap } from '../../../../src/kinds/cluster/resources/config-map.ts';
 import { desiredObjects } from '../../../../src/kinds/cluster/resources/objects.ts';
 import { aModel, FULL_SPEC } from './a-model.ts';
@@ -41,15 +40,14 @@ const SPECS = {
 
 function digestsOf(model) {
   const text = configMap(model).object.data[CLUSTER_CONFIG_FILE];
-  const { restartRevision, dynamicRevision, online } = JSON.parse(text);
+  const { online } = JSON.parse(text);
   const templates = desiredObjects(model)
     .filter(({ object }) => object.kind === 'StatefulSet')
-    .map(({ object }) => object.spec.template.metadata.annotations);
+    .map(({ object }) => object.spec.template.metadata.annotations['radondb.com/static-revision']);
   return [
-    `file=${contentDigest(text)}`,
-    `restart=${restartRevision},${online.restartRevision}`,
-    `dynamic=${dynamicRevision},${online.dynamicRevision}`,
-    `pods=${contentDigest(templates)}`,
+    `restart=${online.restartRevision}`,
+    `dynamic=${online.dynamicRevision}`,
+    `pods=${templates}`,
   ].join(' ');
 }
 

@@ -218,14 +218,6 @@ test('zones select voters, which keep their role while their pod is away', async
   assert.deepEqual(restarts(world), []);
 });
 
-test('older agents are reported, and the controller still places their primary', async () => {
-  const world = await aRunningCluster();
-  world.spec({ primary: { nonPromotable: { members: ['demo-0'] } } });
-  await pass(world, 3);
-  assert.deepEqual(restarts(world), ['switchover from demo-0 to demo-1']);
-  assert.equal(placed(world), 'False AgentTooOld');
-});
-
 test('without a label on the pod, the zone is read from the node once', async () => {
   const world = await withSpec({ primary: { preferred: { zones: ['b'] } } });
   world.edit(PODS, 'demo-0', { spec: { nodeName: 'forbidden' } });

@@ -5,8 +5,7 @@ import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from '@radondb/kube/resource
 import { aClusterWithVolumes } from '../storage/storage-world.ts';
 import { aRunningCluster, ask, restarts } from '../support/a-running-cluster.ts';
 import { notesOf, pass } from '../support/passing-time.ts';
-import { OPERATOR, type World } from '../support/world.ts';
-import { anOldCluster } from '../upgrade/upgrade-world.ts';
+import type { World } from '../support/world.ts';
 
 /** The world starts at 08:00. */
 const WINDOWS = {
@@ -37,13 +36,6 @@ async function resizing(spec: object) {
   return world;
 }
 
-async function upgrading(spec: object) {
-  const world = await anOldCluster(spec, 'agent:released');
-  world.operator = OPERATOR;
-  world.upgrade();
-  return world;
-}
-
 const CASES = [
   {
     note: 'demo-2 because its configuration or image has changed',
@@ -53,16 +45,8 @@ const CASES = [
   {
     note: 'demo-1 because it started with an outdated ConfigMap',
     waits: true,
-    arrange: running((world) =>
-      Object.assign(world.online.get('demo-1'), { restartRevision: 'outdated' }),
-    ),
+    arrange: running((world) => world.started.set('demo-1', 'outdated')),
   },
-  {
-    note: 'demo-2 to load the renewed certificates',
-    waits: true,
-    arrange: running((world) => (world.nowMs += 250 * 86_400_000)),
-  },
-  { note: 'demo-2 to update its agent before the MySQL upgrade', waits: true, arrange: upgrading },
   { note: 'demo-1 to resize its file system', waits: false, arrange: resizing },
   {
     note: 'demo-1 on request',

@@ -44,15 +44,6 @@ test('a new password restarts no member whose agent reloads it', async () => {
   assert.match(notesOf(world, 'CredentialsRotated')[0], /without a restart/);
 });
 
-test('one older agent is enough for a rolling restart', async () => {
-  const world = await aRunningCluster();
-  reporting(world, ({ member }) => (member === 'demo-2' ? { capabilities: [] } : {}));
-  await converge(world);
-  await rotate(world, 'one');
-  assert.equal(restarts(world).length, 4);
-  assert.match(notesOf(world, 'CredentialsRotated')[0], /after a rolling restart/);
-});
-
 test('a new password is published only when MySQL accepts it and every member has it', async () => {
   const world = await aRunningCluster();
   const state = { stale: '', isApplied: false };

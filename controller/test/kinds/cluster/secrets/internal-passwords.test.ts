@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PASSWORDS_ANNOTATION } from '@radondb/api';
 import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '@radondb/kube/resources';
-import { planMysqlCluster } from '../../../../src/kinds/cluster/plan.ts';
 import { aRunningCluster, condition, restarts } from '../support/a-running-cluster.ts';
 import { converge, reconcileOnce } from '../support/reconcile-once.ts';
 import { World } from '../support/world.ts';
@@ -62,15 +61,6 @@ for (const password of ['', 'x'.repeat(33)])
     world.spec({ replicas: 3 });
     assert.match(stall(await reconcileOnce(world)), /at most 32 bytes.*reset-passwords/);
   });
-
-test('an agent image that the operator cannot update gets no new passwords', async () => {
-  const world = await aRunningCluster();
-  await scale(world, 0);
-  edit(world);
-  world.spec({ replicas: 3 });
-  const plan = planMysqlCluster({ ...(await world.observe()), keepsAgentImage: true });
-  assert.match(stall(plan), /keeps an earlier agent image/);
-});
 
 test('with only the claims, the status names one command', async () => {
   const former = await aRunningCluster();

@@ -40,7 +40,7 @@ test("applications get the other site's CAs, and no member trusts them", async (
   assert.equal(bundle(), own);
 });
 
-test('a DNS name of only one site, and an agent that sends no CA, are reported', async () => {
+test('a DNS name of only one site is reported', async () => {
   const tls = { extraNames: ['db.example.com', '192.0.2.1'] };
   const world = await aRunningCluster({ sites, tls });
   const config = JSON.parse(dataOf(world.get(CONFIG_MAPS, 'demo-config'), 'cluster.json'));
@@ -49,7 +49,6 @@ test('a DNS name of only one site, and an agent that sends no CA, are reported',
   assert.equal(await state(up({ extraNames: [] })), 'False ExtraNamesDiffer');
   assert.equal(await state(DOWN), 'False ExtraNamesDiffer');
   assert.equal(await state(up({ extraNames: ['192.0.2.2', 'db.example.com'] })), undefined);
-  assert.equal(await state(up(undefined)), 'False PeerCaUnknown');
 });
 
 test('both sites report that only one has backups, also when the other one is lost', async () => {

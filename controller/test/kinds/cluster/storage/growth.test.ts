@@ -111,15 +111,12 @@ suite('automatic expansion', () => {
     assert.equal((await reconcileOnce(await expanding())).requeueAfterMs, 10_000);
   });
 
-  test('reports a shared file system and an old agent instead of guessing', async () => {
+  test('reports a shared file system instead of guessing', async () => {
     const world = await expanding();
     world.sharedBytes = 500 * GIB;
     world.used.set('demo-0', 490 * GIB);
     await world.run(3);
     assert.match(world.condition('VolumesExpanded').message, /shares a larger file system/);
-    world.oldAgents = true;
-    await world.run(31);
-    assert.match(world.condition('VolumesExpanded').message, /older than the operator/);
     assert.deepEqual(requests(world), ['10Gi', '10Gi', '10Gi']);
   });
 });

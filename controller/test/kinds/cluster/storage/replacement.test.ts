@@ -201,7 +201,11 @@ suite('a replacement waits', () => {
   for (const [what, cause, expected] of [
     ['the temporary voter lags', (world) => world.behind.set('demo-3', 'applies'), /catching up/],
     ['a copy may lack rows', (world) => (world.findings = [unsound]), /may differ/],
-    ['the size of the data is unknown', (world) => (world.oldAgents = true), /has not reported/],
+    [
+      'the size of the data is unknown',
+      (world) => (world.measuresVolumes = false),
+      /has not reported/,
+    ],
     ['a member is fenced', (world) => world.edit(MYSQL_CLUSTERS, 'demo', fence), /is fenced/],
     ['the binlog is not archived', (world) => world.spec({ backup: { store } }), /Archiving/],
   ])

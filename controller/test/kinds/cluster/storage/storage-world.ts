@@ -25,6 +25,7 @@ export class StorageWorld extends World {
   /** Member → the bytes in use on its volume, where that is not `dataBytes`. */
   used = new Map();
   /** The size of a file system that all volumes share. */
+  measuresVolumes = true;
   sharedBytes = null;
   /** False: the provider leaves the status of a resized claim to the test. */
   resizes = true;
@@ -115,7 +116,7 @@ export class StorageWorld extends World {
     return {
       ...report,
       ...(!this.hasData(member) && { state: 'cloning', mysql: null, amnesiac: true }),
-      ...(!this.oldAgents && { volume: { totalBytes, freeBytes, dataBytes: this.dataBytes } }),
+      ...(this.measuresVolumes && { volume: { totalBytes, freeBytes, dataBytes: this.dataBytes } }),
       log: { ...report.log, w: this.#acknowledgements(), raftMembers },
     };
   }

@@ -10,9 +10,13 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import type { ConfigureRequest, MembersRequest } from '@radondb/api/agent-protocol';
+import {
+  CAPABILITIES,
+  type ConfigureRequest,
+  type MembersRequest,
+} from '@radondb/api/agent-protocol';
 import type { KubeObject } from '@radondb/kube';
-import { CONFIG_MAPS, PODS } from '@radondb/kube/resources';
+import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
 import { ApiWorld } from './api-world.ts';
 
 export const START_MS = 1_800_000_000_000;
@@ -49,9 +53,9 @@ export class AgentWorld extends ApiWorld {
   rebuildLost: 'before' | 'after' | null = null;
   /** Member → the rebuild that it was asked for; `cloning` until the world moves on. */
   readonly rebuilds = new Map<string, { readonly id: string; readonly state: 'asked' | 'done' }>();
-  /** The agents are of a version that takes no ID. */
-  oldAgents = false;
-  /** Member → the certificates and the mode that it has loaded. Null: the agents cannot reload. */
+  /** Members that run an agent of an unsupported release, until they restart. */
+  readonly unsupported = new Set<string>();
+  /** Member → the certificates and the mode that it has loaded. Null: each has the current ones. */
   tls: Map<string, { revision: string; required: boolean }> | null = null;
   /** What every member reports about the link to the other site. */
   link: MemberReport['link'];
@@ -59,8 +63,6 @@ export class AgentWorld extends ApiWorld {
   readonly settings = new Map<string, string>();
   /** Member → revision of what its agent read when it started. */
   readonly started = new Map<string, string>();
-  /** Member → its revisions of `ClusterConfig.online`. Agents of 0.4.0 have none. */
-  readonly online = new Map<string, { restartRevision: string; configRevision: string }>();
   /** The desired voters that were last sent. */
   wanted: readonly string[] | null = null;
   /** The desired readers that were last sent. */
@@ -72,7 +74,6 @@ export class AgentWorld extends ApiWorld {
   readOnly = false;
   /** What the primary reports about it. */
   readOnlyReport: MemberReport['readOnly'];
-  capabilities: readonly string[] | undefined;
 
   /** Members whose agent answers. */
   running(): readonly string[] {
@@ -98,7 +99,7 @@ export class AgentWorld extends ApiWorld {
       incarnation: 'i',
       agentPid: 1,
       mysqldPid: broken ? null : 2,
-      ...(this.oldAgents ? {} : { rebuild }),
+      rebuild,
       dataDir: '/data',
       startedAtMs: START_MS,
       amnesiac: false,
@@ -123,7 +124,7 @@ export class AgentWorld extends ApiWorld {
         ...(this.readOnly && { readOnly: true }),
       },
       ...(isPrimary && this.readOnlyReport && { readOnly: this.readOnlyReport }),
-      ...(this.capabilities && { capabilities: this.capabilities }),
+      capabilities: this.unsupported.has(member) ? ['proxy-v1'] : CAPABILITIES,
       mysql:
         broken || cloning
           ? null
@@ -146,16 +147,21 @@ export class AgentWorld extends ApiWorld {
             },
       errant: null,
       endpoints: { mysql: 'x:1', primary: 'x:2', replicas: 'x:3' },
-      ...(this.tls && { tls: this.tls.get(member) ?? { revision: '', required: false } }),
+      tls: this.#tlsOf(member),
       ...(this.link && { link: this.link }),
       configRevision: this.settings.get(member) ?? '',
       restartRevision: this.started.get(member) ?? '',
-      ...(this.online.has(member) && { online: this.online.get(member) }),
       findings: [...(broken ? [DOES_NOT_START] : []), ...this.findings],
       failovers: [],
       rssBytes: 1,
       eventLoopDelayP99Ms: 1,
     };
+  }
+
+  #tlsOf(member: string): MemberReport['tls'] {
+    if (this.tls) return this.tls.get(member) ?? { revision: '', required: false };
+    const { revision = '' } = recordOf(this.get(SECRETS, 'demo-tls')?.['data']);
+    return { revision: atob(String(revision)), required: false };
   }
 
   readonly members = {
@@ -188,15 +194,10 @@ export class AgentWorld extends ApiWorld {
       this.writes.push(`set read-only ${readOnly}`);
       this.readOnly = readOnly;
     },
-    configure: async (
-      { member }: MemberTarget,
-      { revision, online }: ConfigureRequest,
-    ): Promise<void> => {
+    configure: async ({ member }: MemberTarget, { revision }: ConfigureRequest): Promise<void> => {
       this.writes.push(`configure ${member}`);
       if (this.settingsRefused !== null) throw new MemberError(this.settingsRefused, 'REFUSED');
       this.settings.set(member, revision);
-      const known = this.online.get(member);
-      if (known) this.online.set(member, { ...known, configRevision: online?.revision ?? '' });
     },
     fence: async ({ member }: MemberTarget, { fenced }: { fenced: boolean }): Promise<void> => {
       this.writes.push(`${fenced ? 'fence' : 'unfence'} ${member}`);

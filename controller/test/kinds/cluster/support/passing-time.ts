@@ -1,6 +1,5 @@
 /** A cluster that is reconciled while time passes, and whose agents report more than usual. */
 import type { MemberReport, MysqlClusterStatus } from '@radondb/api';
-import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { reconcileOnce } from './reconcile-once.ts';
 import type { World } from './world.ts';
 
@@ -19,7 +18,7 @@ export function reporting(world: World, change: (report: MemberReport) => object
   const usual = world.report.bind(world);
   world.report = (member) => {
     const report = usual(member);
-    return report && { ...report, capabilities: CAPABILITIES, ...change(report) };
+    return report && { ...report, ...change(report) };
   };
 }
 

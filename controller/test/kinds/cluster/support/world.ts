@@ -126,14 +126,10 @@ export class World extends AgentWorld {
       const config = dataOf(this.get(CONFIG_MAPS, 'demo-config'), 'cluster.json');
       const text = this.staleConfig ?? config;
       this.staleConfig = null;
-      const { dynamicRevision, restartRevision, online } = parseClusterConfig(JSON.parse(text));
+      const { dynamicRevision, restartRevision } = parseClusterConfig(JSON.parse(text));
       this.started.set(pod.metadata.name, restartRevision);
       this.settings.set(pod.metadata.name, dynamicRevision);
-      if (online)
-        this.online.set(pod.metadata.name, {
-          restartRevision: online.restartRevision,
-          configRevision: online.dynamicRevision,
-        });
+      this.unsupported.delete(pod.metadata.name);
       this.edit(PODS, pod.metadata.name, {
         status: {
           podIP: '10.0.0.1',

@@ -13,7 +13,7 @@ import {
   operations,
   restarts,
 } from '../support/a-running-cluster.ts';
-import { converge, reconcileOnce } from '../support/reconcile-once.ts';
+import { reconcileOnce } from '../support/reconcile-once.ts';
 import { at, dataOf, type World } from '../support/world.ts';
 
 const DAY_MS = 86_400_000;
@@ -141,39 +141,6 @@ suite("the operator's certificates", () => {
       assert.ok(isSigned(file(world, 'demo-0.crt'), before.ca));
     }
     assert.equal(operations(world)[0].state, 'Done');
-  });
-});
-
-suite('members with an agent that cannot reload', () => {
-  test('are not restarted for the first write of the new keys, but once for a renewal', async () => {
-    const world = await aRunningCluster();
-    world.edit(SECRETS, 'demo-tls', { data: { revision: null, 'mysql-ca.crt': null } });
-    await converge(world);
-    assert.deepEqual(restarts(world), []);
-    world.nowMs += 250 * DAY_MS;
-    await converge(world);
-    assert.equal(restarts(world).filter((it) => it.startsWith('delete')).length, 3);
-  });
-
-  test('wait at most 30 days for a rare maintenance window', async () => {
-    const world = await aRunningCluster({ maintenance: { schedule: '0 3 1 1 *', duration: '1h' } });
-    world.nowMs += 250 * DAY_MS;
-    await run(world);
-    assert.deepEqual(restarts(world), []);
-    world.nowMs += 31 * DAY_MS;
-    await run(world);
-    assert.notDeepEqual(restarts(world), []);
-  });
-
-  test('are named by the condition, and hold back a rotation and a foreign certificate', async () => {
-    const world = await aRunningCluster();
-    await provide(world);
-    world.spec({ tls: { mode: 'required', secretName: 'ours' } });
-    ask(world, 'rotate-ca', 'one');
-    assert.equal((await run(world)).state, 'False TlsNeedsRestart');
-    assert.equal(file(world, 'server.crt'), undefined);
-    assert.match(operations(world)[0].message, /restart the members once/);
-    assert.deepEqual(restarts(world), []);
   });
 });
 

@@ -1,7 +1,6 @@
 /** The simulated cluster with members whose MySQL series is that of their pod's image. */
 
 import { newestSeries } from '@radondb/api';
-import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { PODS } from '@radondb/kube/resources';
 import { converge, reconcileOnce } from '../support/reconcile-once.ts';
 import { World } from '../support/world.ts';
@@ -48,7 +47,8 @@ export class UpgradeWorld extends World {
     this.series = newestSeries([this.series, donor]);
     if (series === donor) this.empty.delete(member);
     const mysql = report.mysql && { ...report.mysql, version: `${series}.1` };
-    if (initContainers[0].image.endsWith(':released')) return { ...report, mysql };
+    if (initContainers[0].image.endsWith(':released'))
+      return { ...report, mysql, capabilities: [] };
     const fails = { state: 'failed', mysql: null };
     const finding = {
       type: 'MysqldStarts',
@@ -60,7 +60,6 @@ export class UpgradeWorld extends World {
       ...report,
       mysql,
       series,
-      capabilities: CAPABILITIES,
       log: { ...report.log, series: this.series },
       ...(this.empty.has(member) && { ...fails, needsSeries: donor }),
       ...(containers[0].image.endsWith('-broken') && { ...fails, findings: [finding] }),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 import { BACKUPS, CONFIG_MAPS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
-import { condition, restarts } from '../support/a-running-cluster.ts';
+import { ask, condition, restarts } from '../support/a-running-cluster.ts';
 import { pass } from '../support/passing-time.ts';
 import { reconcileOnce } from '../support/reconcile-once.ts';
 import { dataOf, OPERATOR } from '../support/world.ts';
@@ -206,11 +206,13 @@ test('readers follow the load during a hold', async () => {
   assert.equal(world.seriesOf('demo-reader-0'), '9.7');
 });
 
-test('older agents are replaced on the old series first', async () => {
+test('an upgrade waits until a restart has replaced unsupported agents', async () => {
   const world = await anOldCluster({}, 'agent:released');
   world.upgrade();
-  assert.match((await world.run(3)).upgrade.message, /agent of demo-0, demo-1, demo-2 is too old/);
   world.operator = OPERATOR;
+  assert.match((await world.run(3)).upgrade.message, /Restart the members first/);
+  assert.deepEqual(restarts(world), []);
+  ask(world, 'restart', 'all');
   world.found['8.4'] = [FINDING];
   assert.equal((await world.run()).upgrade.findings.length, 1);
   assert.deepEqual([templateImage(world), restarts(world)], ['mysql:8.4', VOTERS]);

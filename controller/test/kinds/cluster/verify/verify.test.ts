@@ -140,12 +140,10 @@ test('a schedule starts one comparison each time, and gives way to a request', a
   );
 });
 
-test('a bad load, a single member and an agent that cannot compare are refused', async () => {
+test('a bad load and a single member are refused', async () => {
   for (const [spec, text, expected] of [
     [{}, 'a load=0', /load that is not between 1 and 100/],
     [{ replicas: 1 }, 'a', /demo-0 is the only member/],
-    [{}, 'a', /earlier version that cannot compare rows/],
-    [{ verify: { schedule: '@hourly' } }, null, /earlier version that cannot compare rows/],
   ]) {
     const world = await aRunningCluster(spec);
     ask(world, 'verify', text);
@@ -210,12 +208,11 @@ test('a standby that differs from the active site says so until the sites are co
   assert.equal(state(), 'True RowsEqual');
 });
 
-test('sites are compared only by a linked standby whose agent can do it', async () => {
+test('sites are compared only by a linked standby', async () => {
   const down = { ...STANDBY.link, problem: { reason: 'PeerUnreachable', message: '' } };
   for (const [report, text, refusal] of [
     [{}, 'a with=site', /^Only a standby/],
     [{ ...STANDBY, link: down }, 'a with=site', /does not replicate from east/],
-    [{ ...STANDBY, capabilities: ['verify-v1'] }, 'a with=site', /earlier version/],
     [STANDBY, 'a with=east', /has a value other than site/],
   ]) {
     const { world, calls, request } = await comparing({}, report);

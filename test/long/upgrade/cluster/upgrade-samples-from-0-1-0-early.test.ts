@@ -1,4 +1,0 @@
-import { FIRST_RELEASE } from '../../../compatibility/released.ts';
-import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
-
-await testSamplesOf(FIRST_RELEASE);

@@ -1,4 +1,0 @@
-import { SECOND_RELEASE } from '../../../compatibility/released.ts';
-import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
-
-await testSamplesOf(SECOND_RELEASE);

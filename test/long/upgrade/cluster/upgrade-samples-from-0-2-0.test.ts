@@ -1,4 +1,0 @@
-import { THIRD_RELEASE } from '../../../compatibility/released.ts';
-import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
-
-await testSamplesOf(THIRD_RELEASE);

@@ -1,4 +1,0 @@
-import { FOURTH_RELEASE } from '../../../compatibility/released.ts';
-import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
-
-await testSamplesOf(FOURTH_RELEASE);

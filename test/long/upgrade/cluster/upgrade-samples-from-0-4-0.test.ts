@@ -1,4 +1,0 @@
-import { FIFTH_RELEASE } from '../../../compatibility/released.ts';
-import { testSamplesOf } from '../../../compatibility/upgrade-samples.ts';
-
-await testSamplesOf(FIFTH_RELEASE);
