@@ -31,37 +31,45 @@ export function tlsStatus(
   cluster: CompleteMysqlCluster | null,
   plan: TlsPlan,
 ): FeaturePlan {
-  return { conditions: conditionsOf(observation, cluster, plan) };
+  const hasSettings =
+    cluster?.spec.tls !== undefined || plan.authority[STATE_KEYS.settings] !== undefined;
+  const isRotating = rotationProgress(plan, observation.nowMs) !== null;
+  if (!hasSettings && !isRotating && plan.refusal === null) return { conditions: [] };
+  const condition =
+    failureOf(observation, plan) ??
+    progressOf(observation, cluster, plan) ??
+    gapOf(observation, plan) ??
+    steadyStateOf(observation, plan);
+  return { conditions: [condition] };
 }
 
-function conditionsOf(
+/** Reports a change of the settings, or a rotation of the CA, that is in progress. */
+function progressOf(
   observation: Observation,
   cluster: CompleteMysqlCluster | null,
   plan: TlsPlan,
-): readonly ConditionDraft[] {
-  const { authority, behind } = plan;
-  const { serverSource: source, reports } = observation;
-  const tls = cluster?.spec.tls;
-  const rotation = rotationProgress(plan, observation.nowMs);
-  const isDefault = tls === undefined && authority[STATE_KEYS.settings] === undefined;
-  if (isDefault && rotation === null && plan.refusal === null) return [];
-  const failure = failureOf(observation, plan);
-  if (failure !== null) return failure;
-  const isRequired = tls?.mode === 'required';
-  const pending = [...reports].flatMap(([member, report]) => {
-    const hasOtherMode = cluster !== null && report?.tls?.required === !isRequired;
-    return hasOtherMode || (report !== null && behind.includes(member)) ? [member] : [];
-  });
+): ConditionDraft | null {
+  const { serverSource, reports, nowMs } = observation;
+  const isRequired = cluster?.spec.tls?.mode === 'required';
+  const hasOtherMode = (member: string): boolean => {
+    const reported = reports.get(member)?.tls?.required;
+    return cluster !== null && reported !== undefined && reported !== isRequired;
+  };
+  const answering = [...reports.keys()].filter((member) => reports.get(member) !== null);
+  const pending = answering.filter((it) => hasOtherMode(it) || plan.behind.includes(it));
   const isServed =
-    source === undefined ||
-    wantedOf(observation)?.certificate === servedCertificate(authority)?.certificate;
-  const hasMode = !isRequired || [...reports.values()].every((it) => it?.tls?.required !== false);
-  if (rotation !== null && isServed && hasMode) return draftOf('True', R.rotatingCa, rotation);
-  if (pending.length > 0 || !isServed || plan.actions.length > 0)
-    return draftOf('False', R.applyingTls, waitingFor(observation, plan, pending));
-  const gap = gapOf(observation, plan);
-  if (gap !== null) return gap;
-  const silent = unconfirmed(observation, behind).join(', ');
+    serverSource === undefined ||
+    wantedOf(observation)?.certificate === servedCertificate(plan.authority)?.certificate;
+  const stillAllowsPlaintext = isRequired && answering.some(hasOtherMode);
+  const rotation = rotationProgress(plan, nowMs);
+  if (rotation !== null && isServed && !stillAllowsPlaintext)
+    return draftOf('True', R.rotatingCa, rotation);
+  if (pending.length === 0 && isServed && plan.actions.length === 0) return null;
+  return draftOf('False', R.applyingTls, waitingFor(observation, plan, pending));
+}
+
+function steadyStateOf(observation: Observation, plan: TlsPlan): ConditionDraft {
+  const silent = unconfirmed(observation, plan.behind).join(', ');
   if (silent === '') return draftOf('True', R.certificatesCurrent, inUse(observation, plan));
   const message = `There is no answer from ${silent}, so their certificates are unknown.`;
   return draftOf('Unknown', R.certificatesUnconfirmed, message);
@@ -71,12 +79,12 @@ function draftOf(
   status: ConditionDraft['status'],
   reason: string,
   message: string,
-): ConditionDraft[] {
-  return [{ type: 'CertificatesReady', status, reason, message }];
+): ConditionDraft {
+  return { type: 'CertificatesReady', status, reason, message };
 }
 
-/** What waiting does not resolve. */
-function failureOf(observation: Observation, plan: TlsPlan): ConditionDraft[] | null {
+/** Reports a problem that the user must correct. */
+function failureOf(observation: Observation, plan: TlsPlan): ConditionDraft | null {
   const { serverSource: source, reports, nowMs } = observation;
   const { name } = observation.cluster.metadata;
   const meanwhile = `Meanwhile, ${inUse(observation, plan)}`;
@@ -95,8 +103,8 @@ function failureOf(observation: Observation, plan: TlsPlan): ConditionDraft[] | 
   return draftOf('False', R.certificateExpired, message);
 }
 
-/** The certificate stays in use, because all other clients can verify it. */
-function gapOf(observation: Observation, { authority }: TlsPlan): ConditionDraft[] | null {
+/** Reports clients that cannot verify the certificate, which stays in use for all other clients. */
+function gapOf(observation: Observation, { authority }: TlsPlan): ConditionDraft | null {
   const { name, namespace = 'default' } = observation.cluster.metadata;
   const [source, served] = [observation.serverSource, servedCertificate(authority)];
   if (source === undefined || served === null) return null;
@@ -139,7 +147,7 @@ function wantedOf({ serverSource: source }: Observation): ServerCertificate | nu
   return source !== undefined && 'certificate' in source.found ? source.found : null;
 }
 
-/** A member with an expired certificate cannot answer. One that only restarts changes nothing. */
+/** A silent member may have an expired certificate, unless the certificates were current before. */
 function unconfirmed(observation: Observation, behind: readonly string[]): readonly string[] {
   const { reports } = observation;
   const reason = storedReason(observation, 'CertificatesReady');
