@@ -60,7 +60,7 @@ test('the failover code imports no feature, and no feature imports another', () 
   const files = {
     ...USES_LOW,
     'agent/src/features.ts': "export { a } from './features/a/index.ts';",
-    'agent/src/features/a/index.ts': "import './task.ts';\nimport '../../ha/ports.ts';",
+    'agent/src/features/a/index.ts': "import './task.ts';\nimport '../../config/one.ts';",
     'agent/src/features/b/index.ts': "import type { A } from '../a/task.ts';",
     'agent/src/ha/member.ts': "import '../config/one.ts';\nimport '../features/b/index.ts';",
     'agent/src/http/api.ts': "import '../features.ts';",
