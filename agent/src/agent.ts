@@ -16,6 +16,7 @@ import { Disconnections, HostRestrictions, RouteTable } from '@radondb/proxy';
 import type { Raft } from '@radondb/raft';
 import { type Clock, type Logger, Supervisor, type Task, tick } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
+import { createProbeApp } from '@radondb/runtime/probes';
 import type { AgentConfig, AgentCredentials } from './config/agent-config.ts';
 import { outgoingAddress } from './config/local-address.ts';
 import type { PodIdentity } from './config/pod-settings.ts';
@@ -77,7 +78,6 @@ import { TlsReloader } from './ha/settings/tls-reloader.ts';
 import { Link } from './ha/sites/link.ts';
 import { createAgentApi } from './http/agent-api.ts';
 import { listenHttp, listenHttps } from './http/listen.ts';
-import { createMetricsApp } from './http/metrics-app.ts';
 import { type AgentMetrics, createAgentMetrics } from './metrics/agent-metrics.ts';
 import { RunningFeatures } from './running-features.ts';
 import { TaskHost } from './tasks/task-host.ts';
@@ -261,7 +261,8 @@ export class Agent {
     const onHealthStream = (stream: HealthStream): void => this.#streams.add(stream);
     const listeners = [
       await listenHttps(api, { ...config.listen.api, tls, signal, log, onHealthStream, isMember }),
-      await listenHttp(createMetricsApp(this.#monitor), { ...config.listen.metrics, signal }),
+      // Probes only read state. They never start, open or fence mysqld (I9).
+      await listenHttp(createProbeApp(this.#monitor), { ...config.listen.metrics, signal }),
     ];
     const proxies = new Proxies({ ...context, routes: this.#routes, hosts });
     this.#proxies = proxies;

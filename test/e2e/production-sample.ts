@@ -8,7 +8,7 @@ import { runCli } from '../../cli/test/run-cli.ts';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
 import { prepareImages } from '../nodes/images.ts';
-import { installOperator, ok, OPERATOR_NAMESPACE } from '../nodes/operator.ts';
+import { installOperator, OPERATOR_NAMESPACE, ok } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
 import { CLUSTER_DOMAIN, HOST_ADDRESS, IS_IPV6 } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';

@@ -84,10 +84,7 @@ function listen(server: Server, options: ListenOptions, atEnd: () => void): Prom
     socket.once('close', () => sockets.delete(socket));
   });
   return new Promise((resolve, reject) => {
-    let ended: () => void = () => {};
-    const closed = new Promise<void>((done) => {
-      ended = done;
-    });
+    const { promise: closed, resolve: ended } = Promise.withResolvers<void>();
     const end = (): void => {
       atEnd();
       server.close(() => ended());

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { completionScript, type Shell, SHELLS } from '../completion/scripts.ts';
+import { completionScript, SHELLS, type Shell } from '../completion/scripts.ts';
 import type { Context } from '../context.ts';
 import { oneOf } from '../option-values.ts';
 

@@ -8,7 +8,7 @@ import { wholeNumber } from '../option-values.ts';
 import { createScreen } from '../output/screen.ts';
 import { parseTimeOrAge } from '../restore/options.ts';
 import { activityLines } from '../top/render.ts';
-import { watchActivity, type WatchOptions } from '../top/watch.ts';
+import { type WatchOptions, watchActivity } from '../top/watch.ts';
 
 const SHORTEST_INTERVAL_MS = 500;
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { storeMounts } from '@radondb/api/backup';
-import { type GtidSet, intersectGtids, isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
+import { type GtidSet, gtidsOverlap, intersectGtids, subtractGtids } from '@radondb/api/gtid';
 import {
   type Chain,
   followArchive,
@@ -15,15 +15,13 @@ import {
 } from '@radondb/backup/archiver';
 import { writeRelayFile } from '@radondb/backup/restore';
 import { openStore, type Store } from '@radondb/backup/store';
-import { ByteInput, EVENT_TYPE } from '@radondb/mysql/binlog';
+import { ByteInput, EVENT_TYPE, HEADER_BYTES, MAGIC_BYTES } from '@radondb/mysql/binlog';
 import { END, FULL_PACKET, OK, packetOf } from '@radondb/proxy/protocol';
 import { anySignal } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
 import { isDiskAtRisk } from '../../ha/core/binlog-purge.ts';
 import type { ArchiveLocation } from './messages.ts';
 
-const EVENT_HEADER_BYTES = 19;
-const MAGIC_BYTES = 4;
 const ARTIFICIAL = 0x20;
 const BATCH_BYTES = 256 * 1024;
 const SILENT_MS = 2_000;
@@ -56,7 +54,7 @@ export class ArchiveSource {
     const { store, spans } = yield* whileWaiting(this.#follow(has), rotate);
     let left = missing;
     for (const span of spans) {
-      if (isEmptyGtids(intersectGtids(span.gtids, left))) continue;
+      if (!gtidsOverlap(span.gtids, left)) continue;
       const applied = subtractGtids(span.gtids, left);
       await mkdir(this.#location.temporary, { recursive: true });
       const path = join(this.#location.temporary, `binlog-endpoint-${randomUUID()}`);
@@ -116,10 +114,10 @@ export async function* packetsOf(events: AsyncIterable<Buffer>): AsyncGenerator<
   const input = new ByteInput(events);
   let batch: Buffer[] = [];
   let batchBytes = 0;
-  while (await input.fill(EVENT_HEADER_BYTES)) {
+  while (await input.fill(HEADER_BYTES)) {
     // The status byte counts toward the first frame. A full frame is always followed by another.
     let status = [OK];
-    for (let left = 1 + input.bytes.readUInt32LE(input.at + 9); left >= 0; left -= FULL_PACKET) {
+    for (let left = 1 + input.header().size; left >= 0; left -= FULL_PACKET) {
       const length = Math.min(left, FULL_PACKET);
       batch.push(Buffer.from([length & 0xff, (length >> 8) & 0xff, length >> 16, 0, ...status]));
       for await (const piece of input.until(input.position + length - status.length)) {
@@ -137,14 +135,14 @@ export async function* packetsOf(events: AsyncIterable<Buffer>): AsyncGenerator<
 
 /** The artificial Rotate event with which every dump begins. */
 function rotation(serverId: number, hasChecksum: boolean): Buffer {
-  const bodyEnd = EVENT_HEADER_BYTES + 8 + FILE_NAME.length;
+  const bodyEnd = HEADER_BYTES + 8 + FILE_NAME.length;
   const event = Buffer.alloc(bodyEnd + (hasChecksum ? 4 : 0));
   event.writeUInt8(EVENT_TYPE.ROTATE, 4);
   event.writeUInt32LE(serverId, 5);
   event.writeUInt32LE(event.length, 9);
   event.writeUInt16LE(ARTIFICIAL, 17);
-  event.writeUInt32LE(MAGIC_BYTES, EVENT_HEADER_BYTES);
-  event.write(FILE_NAME, EVENT_HEADER_BYTES + 8);
+  event.writeUInt32LE(MAGIC_BYTES, HEADER_BYTES);
+  event.write(FILE_NAME, HEADER_BYTES + 8);
   if (hasChecksum) event.writeUInt32LE(crc32(event.subarray(0, bodyEnd)), bodyEnd);
   return packetOf(Buffer.concat([Buffer.from([OK]), event]), 0);
 }

@@ -56,7 +56,7 @@ export class DumpSession implements Disposable {
         : { ca: await readFile(mysqlTlsPaths(input.tls).caFile) };
     const plain = connect({ host, port, ...(member && from), noDelay: true, signal });
     plain.on('error', () => plain.destroy());
-    const timer = setTimeout(() => plain.destroy(new Error('the login timed out')), LOGIN_MS);
+    using _timer = setTimeout(() => plain.destroy(new Error('the login timed out')), LOGIN_MS);
     try {
       const { user, password } = input.account;
       const tls = { ...trust, highWaterMark: BATCH_BYTES };
@@ -68,8 +68,6 @@ export class DumpSession implements Disposable {
       plain.destroy();
       if (!(error instanceof Refusal)) throw error;
       throw new Refusal(ERRORS.tryAgain, `Cannot log in to read the binlog: ${error.message}`);
-    } finally {
-      clearTimeout(timer);
     }
   }
 

@@ -5,9 +5,9 @@
 import { containsGtids, type Gtid, type GtidSet, singleGtid } from '@radondb/api/gtid';
 import {
   commitUsOf,
-  decodeGtid,
-  decodeTaggedGtid,
+  decodeGtidEvent,
   EVENT_TYPE,
+  isGtidEvent,
   transactionLengthOf,
 } from '@radondb/mysql/binlog';
 import { END, FULL_PACKET, OK, Refusal } from '@radondb/proxy/protocol';
@@ -133,13 +133,13 @@ export class EventScanner {
     // Nothing could tell whether such a transaction has committed.
     if (type === EVENT_TYPE.ANONYMOUS_GTID) throw new RangeError('a transaction has no GTID');
     if (type === EVENT_TYPE.FORMAT_DESCRIPTION) this.hasFormat = true;
-    if (type !== EVENT_TYPE.GTID && type !== EVENT_TYPE.GTID_TAGGED) {
+    if (!isGtidEvent(type)) {
       this.#keepsPacket = this.#keepsTransaction || OUTSIDE_TRANSACTIONS.has(type);
       if (!OUTSIDE_TRANSACTIONS.has(type)) this.#owed -= input.readUInt32LE(at + SIZE_AT);
       return null;
     }
     const body = input.subarray(at + BODY_AT, at + length);
-    const gtid = type === EVENT_TYPE.GTID ? decodeGtid(body) : decodeTaggedGtid(body);
+    const gtid = decodeGtidEvent(type, body);
     this.#keepsTransaction = this.#wanted === null || containsGtids(this.#wanted, singleGtid(gtid));
     this.#keepsPacket = this.#keepsTransaction;
     this.#owed = transactionLengthOf({ type, body }) - length + 1;

@@ -2,7 +2,7 @@
 import {
   EMPTY_GTIDS,
   type GtidSet,
-  intersectGtids,
+  gtidsOverlap,
   isEmptyGtids,
   parseGtidSet,
   subtractGtids,
@@ -121,7 +121,7 @@ export async function suppliedGtids(user: string, endpoint: Endpoint): Promise<G
 async function sendSomeOf(missing: GtidSet, stream: Stream): Promise<void> {
   const { agent, delivery, signal } = stream;
   const { position: has } = delivery;
-  const hasAdvanced = (): boolean => !isEmptyGtids(intersectGtids(delivery.position, missing));
+  const hasAdvanced = (): boolean => gtidsOverlap(delivery.position, missing);
   let obstacle: string | null = null;
   const attempt = async (source: string, send: () => Promise<void>): Promise<boolean> => {
     await send().catch((error: unknown) => {

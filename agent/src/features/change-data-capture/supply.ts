@@ -3,8 +3,7 @@ import {
   containsGtids,
   type GtidSet,
   gtidsOfUuid,
-  intersectGtids,
-  isEmptyGtids,
+  gtidsOverlap,
   parseGtidSet,
   subtractGtids,
   unionGtids,
@@ -103,7 +102,7 @@ export function suppliers(
     (it) =>
       isUnknown(it) ||
       (containsGtids(has, parseGtidSet(it.purged)) &&
-        !isEmptyGtids(intersectGtids(missing, parseGtidSet(it.executed)))),
+        gtidsOverlap(missing, parseGtidSet(it.executed))),
   );
 }
 

@@ -22,17 +22,13 @@ export const main: WorkerMain<InitSqlInput> = async (input, { signal }) => {
   const { host, port, account, file, hidesErrors } = input;
   const { user, password, database } = account;
   // The server is this member's own, and may require TLS.
-  const sessions = new Sessions(
+  using sessions = new Sessions(
     { host, port, user, password, ssl: { rejectUnauthorized: false } },
     'SET NAMES utf8mb4',
   );
-  try {
-    await sessions.use({ what: 'MySQL', deadlineMs: DAY_MS, signal }, async (session) => {
-      // An interrupted script may have dropped it.
-      if (database !== null) await session.execute(`USE ${quoteName(database)}`).catch(() => {});
-      await runScript(session, file, hidesErrors);
-    });
-  } finally {
-    sessions.close();
-  }
+  await sessions.use({ what: 'MySQL', deadlineMs: DAY_MS, signal }, async (session) => {
+    // An interrupted script may have dropped it.
+    if (database !== null) await session.execute(`USE ${quoteName(database)}`).catch(() => {});
+    await runScript(session, file, hidesErrors);
+  });
 };

@@ -102,7 +102,5 @@ export class AccountAudit {
 const byDirectory = new Map<string, AccountAudit>();
 
 export function accountAuditOf(directory: string): AccountAudit {
-  const audit = byDirectory.get(directory) ?? new AccountAudit();
-  byDirectory.set(directory, audit);
-  return audit;
+  return byDirectory.getOrInsertComputed(directory, () => new AccountAudit());
 }

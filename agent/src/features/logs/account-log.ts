@@ -28,9 +28,9 @@ export class AccountLog {
 
   accountOf(row: GeneralRow): AuditedAccount | undefined {
     if (this.#accounts.byUser.size === 0) return undefined;
-    if (!this.#byClient.has(row.client))
-      this.#byClient.set(row.client, this.#accounts.byUser.get(clientOf(row).user));
-    return this.#byClient.get(row.client);
+    return this.#byClient.getOrInsertComputed(row.client, () =>
+      this.#accounts.byUser.get(clientOf(row).user),
+    );
   }
 
   /** Call it for every row. Returns the account if the row is a statement of an audited one. */

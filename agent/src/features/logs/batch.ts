@@ -78,9 +78,7 @@ export class Batcher {
   }
 
   #tallyOf({ user, person }: Owner): Tally {
-    const tally = this.#accounts.get(user) ?? { user, person, records: 0, dropped: 0 };
-    this.#accounts.set(user, tally);
-    return tally;
+    return this.#accounts.getOrInsert(user, { user, person, records: 0, dropped: 0 });
   }
 
   /** Returns what was added since the last call. */

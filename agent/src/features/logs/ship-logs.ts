@@ -44,18 +44,14 @@ export const shipErrorLog: BackgroundTask = {
     for (const type of LOG_TYPES) dropped.inc({ type }, 0);
     const writer = writerOf(context);
     const batcher = new Batcher('error', originOf(context));
-    const tail = new FileTail(errorLogFiles(config.directory));
-    try {
-      for (let isLast = false, isQuiet = false; !isLast;) {
-        await tick(isQuiet && context.view.role() !== null ? QUIET_MS : EVERY_MS, signal);
-        isLast = signal.aborted;
-        isQuiet = !(await readErrors(tail, batcher, config.logs ?? DEFAULT_LOG_SETTINGS));
-        writer.write(batcher.take(clock.monotonicMs()), clock.unixMs());
-        dropped.inc({ type: 'agent' }, standardOutput().takeDropped());
-        await tail.savePosition();
-      }
-    } finally {
-      await tail.close();
+    await using tail = new FileTail(errorLogFiles(config.directory));
+    for (let isLast = false, isQuiet = false; !isLast;) {
+      await tick(isQuiet && context.view.role() !== null ? QUIET_MS : EVERY_MS, signal);
+      isLast = signal.aborted;
+      isQuiet = !(await readErrors(tail, batcher, config.logs ?? DEFAULT_LOG_SETTINGS));
+      writer.write(batcher.take(clock.monotonicMs()), clock.unixMs());
+      dropped.inc({ type: 'agent' }, standardOutput().takeDropped());
+      await tail.savePosition();
     }
   },
 };
@@ -92,7 +88,7 @@ export const shipQueryLogs: BackgroundTask = {
       if (!isWanted()) continue;
       const logs = wanted();
       const outdated = new AbortController();
-      const watch = setInterval(() => {
+      using _watch = setInterval(() => {
         if (!isDeepStrictEqual(wanted(), logs)) outdated.abort();
       }, EVERY_MS);
       const request: QueryLogsRequest = { directory, origin: originOf(context), ...logs };
@@ -104,8 +100,6 @@ export const shipQueryLogs: BackgroundTask = {
         await worker.done;
       } catch (error) {
         if (!outdated.signal.aborted) throw error;
-      } finally {
-        clearInterval(watch);
       }
     }
   },
@@ -159,13 +153,13 @@ const writers = new WeakMap<TaskContext['config'], BatchWriter>();
 
 export function writerOf(context: TaskContext): BatchWriter {
   const dropped = context.counter(DROPPED);
-  const writer =
-    writers.get(context.config) ??
-    new BatchWriter({
-      origin: originOf(context),
-      offer: (text) => standardOutput().offer(text),
-      count: (type, records) => dropped.inc({ type }, records),
-    });
-  writers.set(context.config, writer);
-  return writer;
+  return writers.getOrInsertComputed(
+    context.config,
+    () =>
+      new BatchWriter({
+        origin: originOf(context),
+        offer: (text) => standardOutput().offer(text),
+        count: (type, records) => dropped.inc({ type }, records),
+      }),
+  );
 }

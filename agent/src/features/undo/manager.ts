@@ -113,10 +113,6 @@ export class UndoManager {
 }
 
 async function dropWorkingTables(login: ServerLogin): Promise<void> {
-  const session = await ByteConnection.open(login, timeoutSignal(CLEAN_UP_MS));
-  try {
-    for (const statement of DROP_UNDO_TABLES) await session.run(statement);
-  } finally {
-    await session.end();
-  }
+  await using session = await ByteConnection.open(login, timeoutSignal(CLEAN_UP_MS));
+  for (const statement of DROP_UNDO_TABLES) await session.run(statement);
 }

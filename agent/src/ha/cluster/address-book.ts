@@ -80,9 +80,7 @@ export class AddressBook {
   /** Like `ask`, but leaves the cached address, which may be newer than the one in DNS. */
   async resolve(name: string): Promise<string> {
     if (isIP(name) !== 0) return name;
-    const asking = this.#asking.get(name) ?? this.#inTurn(name);
-    this.#asking.set(name, asking);
-    return await asking;
+    return await this.#asking.getOrInsertComputed(name, () => this.#inTurn(name));
   }
 
   /** The `lookup` option for sockets. */

@@ -115,8 +115,7 @@ export class HealthTable {
       this.#brokenSinceMs.delete(member);
       return null;
     }
-    const since = this.#brokenSinceMs.get(member) ?? this.#clock.monotonicMs();
-    this.#brokenSinceMs.set(member, since);
+    const since = this.#brokenSinceMs.getOrInsertComputed(member, () => this.#clock.monotonicMs());
     return this.#clock.monotonicMs() - since;
   }
 

@@ -2,10 +2,10 @@
 import type { HeldVolume } from '@radondb/api/agent-protocol';
 import { RouteTable } from '@radondb/proxy';
 import { type Logger, messageOf } from '@radondb/runtime';
+import { createProbeApp } from '@radondb/runtime/probes';
 import type { AgentConfig } from '../../config/agent-config.ts';
 import { createAgentApi } from '../../http/agent-api.ts';
 import { listenHttp, listenHttps } from '../../http/listen.ts';
-import { createMetricsApp } from '../../http/metrics-app.ts';
 import { memberFileIn, readRecord } from '../disk/member-file.ts';
 import { whyUnsound } from '../disk/snapshot-volume.ts';
 import { historyOf } from '../mysqld/files/pre-recovery-disk.ts';
@@ -20,7 +20,7 @@ export async function hold(config: AgentConfig, server: Server, log: Logger): Pr
   const stop = new AbortController();
   const { signal } = stop;
   process.once('SIGINT', () => stop.abort());
-  const probes = createMetricsApp({
+  const probes = createProbeApp({
     health: () => ({ live: true, ready: false, why }),
     metrics: () => Promise.resolve(''),
   });

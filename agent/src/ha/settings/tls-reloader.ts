@@ -116,7 +116,7 @@ export class TlsReloader {
   async #reloadServer(required: boolean, signal: AbortSignal): Promise<boolean> {
     const { config, credentials, log } = this.#parts;
     const { caFile, certFile, keyFile } = mysqlTlsPaths(config.tls);
-    const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
+    using sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
     try {
       await sessions.use({ what: 'reload TLS', deadlineMs: RELOAD_MS, signal }, async (session) => {
         for (const [channel, ssl] of Object.entries({
@@ -137,8 +137,6 @@ export class TlsReloader {
         log.warn({ error }, 'mysqld rejects its new certificates');
       this.#refused = { revision: this.#wanted.revision, cause: error.message };
       return false;
-    } finally {
-      sessions.close();
     }
     log.info({ certFile, required }, 'mysqld has reloaded its TLS settings');
     return true;

@@ -193,12 +193,8 @@ export class ArchiveFallback {
 
   async #removeChannel(): Promise<void> {
     const { config, credentials } = this.#parts;
-    const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
-    try {
-      await removeReplayChannel(replayServer(sessions, mysqldLayout(config.directory).data));
-    } finally {
-      sessions.close();
-    }
+    using sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
+    await removeReplayChannel(replayServer(sessions, mysqldLayout(config.directory).data));
   }
 
   #recordOutcome(error: string | null): void {

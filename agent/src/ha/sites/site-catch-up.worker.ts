@@ -42,28 +42,24 @@ export const main: WorkerMain<CatchUpInput> = async (input, { signal, send, onMe
   send('started' satisfies CatchUpProgress);
   await store.folders(timeline, { signal });
   send('answered' satisfies CatchUpProgress);
-  const sessions = new Sessions(input.mysqld);
-  try {
-    const server = replayServer(sessions, input.dataFolder);
-    const executed = await executedGtids(server);
-    const archive = await readArchiveAfter(store, timeline, executed, { signal });
-    if (archive.spans.length === 0 && archive.marker === null)
-      throw new Error(`The store in spec.backup of this site has no archive at ${timeline}`);
-    const all = archive.spans.reduce((sum, it) => unionGtids(sum, it.gtids), EMPTY_GTIDS);
-    send({ archived: String(subtractGtids(all, executed)) } satisfies CatchUpProgress);
-    const key = await readFile(input.keyFile, 'utf8').catch(() => null);
-    const identities = key === null ? [] : await parseIdentities(key);
-    const { spans, newerWriter, missing } = planCatchUp(archive, executed, writer);
-    if (spans.length > 0) {
-      send('applying' satisfies CatchUpProgress);
-      await Promise.race([new Promise(onMessage), aborted(signal, input)]);
-      signal.throwIfAborted();
-      await withoutSuperReadOnly({ execute: server.rows }, () => loadHashingForReplay(server));
-    }
-    const { transactions } = await replaySpans(server, store, { spans, identities, signal });
-    const error = isEmptyGtids(missing) ? null : `The archive lacks ${missing}`;
-    return { transactions, newerWriter, error } satisfies CatchUpResult;
-  } finally {
-    sessions.close();
+  using sessions = new Sessions(input.mysqld);
+  const server = replayServer(sessions, input.dataFolder);
+  const executed = await executedGtids(server);
+  const archive = await readArchiveAfter(store, timeline, executed, { signal });
+  if (archive.spans.length === 0 && archive.marker === null)
+    throw new Error(`The store in spec.backup of this site has no archive at ${timeline}`);
+  const all = archive.spans.reduce((sum, it) => unionGtids(sum, it.gtids), EMPTY_GTIDS);
+  send({ archived: String(subtractGtids(all, executed)) } satisfies CatchUpProgress);
+  const key = await readFile(input.keyFile, 'utf8').catch(() => null);
+  const identities = key === null ? [] : await parseIdentities(key);
+  const { spans, newerWriter, missing } = planCatchUp(archive, executed, writer);
+  if (spans.length > 0) {
+    send('applying' satisfies CatchUpProgress);
+    await Promise.race([new Promise(onMessage), aborted(signal, input)]);
+    signal.throwIfAborted();
+    await withoutSuperReadOnly({ execute: server.rows }, () => loadHashingForReplay(server));
   }
+  const { transactions } = await replaySpans(server, store, { spans, identities, signal });
+  const error = isEmptyGtids(missing) ? null : `The archive lacks ${missing}`;
+  return { transactions, newerWriter, error } satisfies CatchUpResult;
 };

@@ -84,10 +84,7 @@ function rememberValues(caches: Caches): (key: string) => Values | null {
     [BACKUPS, (backup: KubeObject) => [clusterKeyOf(backup)]],
   ] as const)
     keysFrom({ source: caches.of(resource), keysOf }).onKey((key) => known.delete(key));
-  return (key) => {
-    if (!known.has(key)) known.set(key, valuesOf(caches, key));
-    return known.get(key) ?? null;
-  };
+  return (key) => known.getOrInsertComputed(key, () => valuesOf(caches, key));
 }
 
 function valuesOf(caches: Caches, key: string): Values | null {

@@ -5,7 +5,7 @@ import { fits } from '../my-cnf/memory.ts';
 import { readVariableName } from '../my-cnf/variable-name.ts';
 import { configText, wholeNumber } from '../my-cnf/variable-value.ts';
 import { NANO, parseQuantity } from '../quantity.ts';
-import { fieldPath, type FieldProblem } from '../schema/field-problem.ts';
+import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
 import { memoryShortage } from '../worker-memory.ts';
 import { invalid } from './problems.ts';
 import type { FieldWarning, WarningRule } from './rule.ts';

@@ -1,4 +1,4 @@
-import { fieldPath, type FieldProblem } from '../schema/field-problem.ts';
+import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
 import { RESERVED_LABELS, RESERVED_PREFIX } from '../v1/pod.ts';
 import { checkSelectorsIn } from './label-selector.ts';
 import { forbidden } from './problems.ts';

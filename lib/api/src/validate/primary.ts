@@ -1,4 +1,4 @@
-import { memberNames, MAX_VOTERS } from '../names.ts';
+import { MAX_VOTERS, memberNames } from '../names.ts';
 import { invalid } from './problems.ts';
 import type { ProblemRule, WarningRule } from './rule.ts';
 

@@ -18,8 +18,8 @@ import {
   applyRelayFile,
   executedGtids,
   RELAY_FILE_PREFIX,
-  removeReplayChannel,
   type ReplayServer,
+  removeReplayChannel,
 } from './applier.ts';
 import { RestoreError } from './errors.ts';
 import { type RelayFile, writeRelayFile } from './relay-file.ts';

@@ -92,7 +92,7 @@ export class LastUpload {
     const beganMs = clock.monotonicMs();
     const limit = new UploadLimit(!isEmptyGtids(wanted));
     let state = NO_STATE;
-    const timer = setInterval(() => {
+    using _timer = setInterval(() => {
       if (clock.monotonicMs() - beganMs > limit.ms || this.#hasSuccessor(input.writer.epoch))
         stop.abort(new Error(`the upload did not end within ${Math.round(limit.ms / 1_000)} s`));
     }, POLL_MS);
@@ -112,8 +112,6 @@ export class LastUpload {
       if (isEmptyGtids(missing) && !this.#hasSuccessor(input.writer.epoch))
         log.warn({ cause }, 'the recoverable period may end at the last commit, before this stop');
       return { missing, cause };
-    } finally {
-      clearInterval(timer);
     }
   }
 

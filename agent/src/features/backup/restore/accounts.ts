@@ -75,18 +75,14 @@ export async function readCurrentOwners(
   server: SessionTarget,
   signal: AbortSignal,
 ): Promise<Owners> {
-  const sessions = new Sessions(server);
+  using sessions = new Sessions(server);
   const use = { what: 'Cannot read the accounts that are in use', deadlineMs: QUERY_MS, signal };
-  try {
-    for (const end = performance.now() + RETRY_FOR_MS; ; await sleep(RETRY_MS, null, { signal })) {
-      try {
-        return await sessions.use(use, readOwners);
-      } catch (error) {
-        if (performance.now() > end) throw error;
-      }
+  for (const end = performance.now() + RETRY_FOR_MS; ; await sleep(RETRY_MS, null, { signal })) {
+    try {
+      return await sessions.use(use, readOwners);
+    } catch (error) {
+      if (performance.now() > end) throw error;
     }
-  } finally {
-    sessions.close();
   }
 }
 

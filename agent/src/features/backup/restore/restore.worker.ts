@@ -122,7 +122,7 @@ async function stagePlan(
   await mkdir(directory, { recursive: true, mode: 0o750 });
   const own = { ...member.listen.admin, ...credentials.agent };
   const tracker = trackProgress(() => performance.now());
-  const timer = setInterval(() => {
+  using _timer = setInterval(() => {
     const { phase: step, bytesDone = 0, bytesTotal = 0, secondsLeft } = tracker.current();
     const left = secondsLeft === undefined ? {} : { secondsLeft };
     send({ step, bytesDone, bytesTotal, ...left } satisfies RestoreProgress);
@@ -136,27 +136,23 @@ async function stagePlan(
   };
   // Without a limit, a new cluster can use what its own buffer pool is going to have.
   const planned = bootstrap === undefined ? undefined : plannedMemoryOf(myCnf);
-  try {
-    return await withResourceLimits(around, signal, (room) =>
-      stageData(store, plan, {
-        place: { directory, mysqld: member.mysqld, serverArgs: member.mysqld.serverArgs },
-        folder,
-        identities,
-        unpackSnapshot: bootstrap && fromOwnVolume(member.directory, plan.backup),
-        ignoreConflicts,
-        myCnf,
-        credentials,
-        namespace,
-        applicationUser: credentials.application.user,
-        currentOwners: bootstrap === undefined ? () => readCurrentOwners(own, signal) : undefined,
-        ...room,
-        serverMemory: async () => (await room.serverMemory?.()) ?? planned,
-        report: tracker.report,
-      }),
-    );
-  } finally {
-    clearInterval(timer);
-  }
+  return await withResourceLimits(around, signal, (room) =>
+    stageData(store, plan, {
+      place: { directory, mysqld: member.mysqld, serverArgs: member.mysqld.serverArgs },
+      folder,
+      identities,
+      unpackSnapshot: bootstrap && fromOwnVolume(member.directory, plan.backup),
+      ignoreConflicts,
+      myCnf,
+      credentials,
+      namespace,
+      applicationUser: credentials.application.user,
+      currentOwners: bootstrap === undefined ? () => readCurrentOwners(own, signal) : undefined,
+      ...room,
+      serverMemory: async () => (await room.serverMemory?.()) ?? planned,
+      report: tracker.report,
+    }),
+  );
 }
 
 /** Reads the new cluster's timelines from both the source's store and its own. */

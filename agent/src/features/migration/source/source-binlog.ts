@@ -3,6 +3,7 @@ import {
   containsGtids,
   EMPTY_GTIDS,
   type GtidSet,
+  gtidsOverlap,
   intersectGtids,
   isEmptyGtids,
   parseGtidSet,
@@ -102,7 +103,7 @@ export class SourceBinlog {
       const head = `SHOW BINLOG EVENTS IN ${quote(file)} LIMIT 2`;
       const rows = await this.#reader.use((source) => source.rows(head), this.#signal);
       const previous = rows.find((row) => row[2] === 'Previous_gtids')?.[5] ?? '';
-      if (isEmptyGtids(intersectGtids(parseGtidSet(previous), wanted))) break;
+      if (!gtidsOverlap(parseGtidSet(previous), wanted)) break;
     }
     // The server skips events much faster than it sends them.
     for (;;) {

@@ -3,7 +3,7 @@ import type { MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol';
 import type { RouteSource } from '@radondb/proxy';
 import type { TaskStatus } from '@radondb/runtime';
-import type { MetricsAppDeps } from '../../../http/metrics-app.ts';
+import type { Probes } from '@radondb/runtime/probes';
 import type { AgentMetrics } from '../../../metrics/agent-metrics.ts';
 import { ServerMetrics } from '../../../metrics/server-metrics.ts';
 import type { EventLoopMonitor } from '../../cluster/event-loop.ts';
@@ -37,7 +37,7 @@ export interface MonitorParts {
   link?(): LinkReport | undefined;
 }
 
-export class Monitor implements MetricsAppDeps {
+export class Monitor implements Probes {
   readonly #parts: MonitorParts;
   readonly #startedAtMs: number;
   readonly #serverMetrics: ServerMetrics;
@@ -101,7 +101,7 @@ export class Monitor implements MetricsAppDeps {
     return counters ? counters.primary.active + counters.replicas.active : 0;
   }
 
-  health(): ReturnType<MetricsAppDeps['health']> {
+  health(): ReturnType<Probes['health']> {
     const { context, member } = this.#parts;
     const { server, cluster, primaryState } = context;
     // A former primary has no role label while it waits, so only its proxy gets clients. If its pod

@@ -46,20 +46,16 @@ export async function stayWhileNeeded(
     unanswered = stays === null ? unanswered + 1 : 0;
     if (stays === false || unanswered === MAX_UNANSWERED) giveUp.abort();
   };
-  const timer = setInterval(() => void poll(), POLL_MS);
+  using _timer = setInterval(() => void poll(), POLL_MS);
   let isLogged = false;
-  try {
-    while (!signal.aborted) {
-      const why = await whyNeeded(context, signal);
-      if (why === null) return;
-      if (!isLogged && !signal.aborted)
-        log.info({ why }, 'delaying shutdown until commits no longer depend on this member');
-      isLogged = true;
-      if (why === STILL_PRIMARY && !signal.aborted) await handOver();
-      await sleep(POLL_MS);
-    }
-  } finally {
-    clearInterval(timer);
+  while (!signal.aborted) {
+    const why = await whyNeeded(context, signal);
+    if (why === null) return;
+    if (!isLogged && !signal.aborted)
+      log.info({ why }, 'delaying shutdown until commits no longer depend on this member');
+    isLogged = true;
+    if (why === STILL_PRIMARY && !signal.aborted) await handOver();
+    await sleep(POLL_MS);
   }
 }
 

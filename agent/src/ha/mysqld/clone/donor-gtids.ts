@@ -38,14 +38,10 @@ async function readOnce(
   const { host, port, user, password, caFile } = donor;
   const ssl = caFile ? { ca: await readFile(caFile, 'utf8') } : { rejectUnauthorized: false };
   const tls = caFile === null ? {} : { ssl };
-  const sessions = new Sessions({ host, port, user, password, ...tls }, OWN_DEFAULTS);
+  using sessions = new Sessions({ host, port, user, password, ...tls }, OWN_DEFAULTS);
   const what = 'read the GTIDs of the donor';
-  try {
-    return await sessions.use({ what, deadlineMs: DEADLINE_MS, signal }, async (session) => {
-      const row = only(await session.rows(`SELECT @@GLOBAL.${variable} AS gtids`), what);
-      return parseGtidSet(text(row['gtids']));
-    });
-  } finally {
-    sessions.close();
-  }
+  return await sessions.use({ what, deadlineMs: DEADLINE_MS, signal }, async (session) => {
+    const row = only(await session.rows(`SELECT @@GLOBAL.${variable} AS gtids`), what);
+    return parseGtidSet(text(row['gtids']));
+  });
 }

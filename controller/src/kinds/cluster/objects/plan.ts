@@ -113,12 +113,11 @@ function templatePlan(
       // Removing the annotation, or setting it back to an earlier ID, must restart nothing.
       const own = isRestarting ? model : { ...model, restart: textOf(pod[RESTART_ANNOTATION]) };
       const key = `${maySpellingDiffer} ${own.restart}`;
-      const found =
-        equivalents.get(key) ??
+      const found = equivalents.getOrInsertComputed(key, () =>
         [own, ...(maySpellingDiffer ? respelledModels(own) : [])].map(
           (it) => template(it).metadata.annotations,
-        );
-      equivalents.set(key, found);
+        ),
+      );
       return found.some((it) => matchesTemplate(pod, it));
     },
   };

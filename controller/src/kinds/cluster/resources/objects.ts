@@ -15,9 +15,7 @@ import {
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
 import { primaryService } from './primary-service.ts';
 import { replicasService } from './replicas-service.ts';
-import { role } from './role.ts';
-import { roleBinding } from './role-binding.ts';
-import { copyServiceAccount, serviceAccount } from './service-account.ts';
+import { copyServiceAccount, role, roleBinding, serviceAccount } from './service-account.ts';
 import { readersSet, statefulSet } from './stateful-set.ts';
 import { tableRestoreAccess } from './table-restore.ts';
 

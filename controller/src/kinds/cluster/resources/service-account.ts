@@ -1,5 +1,5 @@
 import { statefulSetName } from '@radondb/api';
-import { SERVICE_ACCOUNTS } from '@radondb/kube/resources';
+import { ROLE_BINDINGS, ROLES, SERVICE_ACCOUNTS } from '@radondb/kube/resources';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
@@ -34,4 +34,47 @@ export function copyServiceAccount(model: ClusterModel): readonly DesiredObject[
       fields: { automountServiceAccountToken: false },
     }),
   ];
+}
+
+/**
+ * Lets members set role labels, mark a pod on a lost node as not ready, and read the UID of their
+ * Namespace. They have no access to other objects.
+ */
+export function role(model: ClusterModel): DesiredObject {
+  return objectOf({
+    resource: ROLES,
+    model,
+    name: statefulSetName(model.name),
+    fields: {
+      rules: [
+        {
+          apiGroups: [''],
+          resources: ['pods', 'pods/status'],
+          resourceNames: [...model.members, ...(model.readers?.members ?? [])].map(
+            (member) => member.name,
+          ),
+          verbs: ['patch'],
+        },
+        {
+          apiGroups: [''],
+          resources: ['namespaces'],
+          resourceNames: [model.namespace],
+          verbs: ['get'],
+        },
+      ],
+    },
+  });
+}
+
+export function roleBinding(model: ClusterModel): DesiredObject {
+  const name = statefulSetName(model.name);
+  return objectOf({
+    resource: ROLE_BINDINGS,
+    model,
+    name,
+    fields: {
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name },
+      subjects: [{ kind: 'ServiceAccount', name, namespace: model.namespace }],
+    },
+  });
 }

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { createProbeApp, type Probes } from '@radondb/runtime/probes';
 import { listenHttp } from '../../src/http/listen.ts';
-import { createMetricsApp, type MetricsAppDeps } from '../../src/http/metrics-app.ts';
 import { HOST } from './a-member.ts';
 
-async function serve(t: TestContext, deps: Partial<MetricsAppDeps>): Promise<string> {
+async function serve(t: TestContext, deps: Partial<Probes>): Promise<string> {
   const end = new AbortController();
-  const app = createMetricsApp({
+  const app = createProbeApp({
     health: () => ({ live: true, ready: true, why: '' }),
     metrics: async () => 'radondb_epoch 3\n',
     ...deps,
