@@ -13,8 +13,7 @@ import { BACKUP_FORMAT_VERSION } from '@radondb/api/backup';
 import {
   EMPTY_GTIDS,
   formatGtidSet,
-  intersectGtids,
-  isEmptyGtids,
+  gtidsOverlap,
   parseGtidSet,
   subtractGtids,
   unionGtids,
@@ -117,7 +116,7 @@ function withoutNoOps(
     noOpsOf(context.cluster.state),
     unionGtids(executed, noOpsDue(context)),
   );
-  return replicas.filter((it) => isEmptyGtids(intersectGtids(parseGtidSet(it.executed), lacked)));
+  return replicas.filter((it) => !gtidsOverlap(parseGtidSet(it.executed), lacked));
 }
 
 function isBeingCloned(context: Needs<'clock' | 'config' | 'health'>, name: string): boolean {

@@ -96,8 +96,9 @@ export class PeerGuard {
     const forget = (): void => {
       setTimeout(() => this.#inquiries.delete(id), ASK_AGAIN_MS).unref();
     };
-    const inquiry = this.#inquiries.get(id) ?? this.#inquire(peer, process).finally(forget);
-    this.#inquiries.set(id, inquiry);
+    const inquiry = this.#inquiries.getOrInsertComputed(id, () =>
+      this.#inquire(peer, process).finally(forget),
+    );
     await inquiry;
   }
 

@@ -86,8 +86,7 @@ export function reconcileDeclared(kind: DeclaredKind, deps: DeclaredDeps): Recon
       memories.delete(key);
       return { outcome: 'gone' };
     }
-    const memory = memories.get(key) ?? { replacedVersion: undefined };
-    memories.set(key, memory);
+    const memory = memories.getOrInsert(key, { replacedVersion: undefined });
     return await new Run(kind, deps, { object, memory }, signal).run();
   };
 }

@@ -1,10 +1,8 @@
 /** The desired objects of a cluster, except its Secrets, in the order of their creation. */
 import { anyService } from './any-service.ts';
 import { backupNetworkPolicy } from './backup-network-policy.ts';
-import { binlogService } from './binlog-service.ts';
 import { configMap } from './config-map.ts';
 import { linkService } from './link.ts';
-import { membersService } from './members-service.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import {
   controllerPeer,
@@ -13,9 +11,8 @@ import {
   proxyNetworkPolicy,
 } from './network-policy.ts';
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
-import { primaryService } from './primary-service.ts';
-import { replicasService } from './replicas-service.ts';
 import { copyServiceAccount, role, roleBinding, serviceAccount } from './service-account.ts';
+import { binlogService, membersService, primaryService, replicasService } from './services.ts';
 import { readersSet, statefulSet } from './stateful-set.ts';
 import { tableRestoreAccess } from './table-restore.ts';
 
