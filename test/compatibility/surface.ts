@@ -136,7 +136,8 @@ const NOT_REASONS = new Set(
   NotIn Orphan PersistentVolumeClaim Pod PreferNoSchedule Privileges Recreate Renew Resize
   Restrictions Retain Rotate Same ScheduleAnyway Secret Selector Sleep StatefulSet TempTable True
   Unfence User Validate Warning Background FallbackToLogsOnError GiB InnoDB JobProgress JobRequest
-  JobResult MiB Never PodScheduled ReadWriteOnce Connect Execute Query Pos`.split(/\s+/),
+  JobResult MiB Never PodScheduled ReadWriteOnce Connect Execute Query Pos
+  ContinuationToken`.split(/\s+/),
 );
 
 /**
