@@ -69,6 +69,21 @@ test('a member can be compared without writing to its binlog', {
     }),
   );
   assert.deepEqual([meanwhile.gainedKey, await gained()], [[], ['raced']]);
+  for (const table of ['added', 'modified', 'natural_key'])
+    await server.sql(`CREATE TABLE more.${table} SELECT 1 AS a`);
+  await gained();
+  for (const statement of [
+    'ALTER TABLE more.added ADD id SERIAL PRIMARY KEY',
+    'ALTER TABLE more.modified MODIFY a INT AUTO_INCREMENT PRIMARY KEY',
+    'ALTER TABLE more.natural_key ADD b INT, ADD PRIMARY KEY (a)',
+  ])
+    await server.sql(statement);
+  assert.deepEqual(await changed('numbered'), ['added']);
+  const first = await sql.write(use, (session) => new GainedKeys().check(session));
+  assert.ok(first.gainedKey.length > 0);
+  assert.deepEqual(first.numbered, [], 'an earlier primary may have altered them');
+  await server.sql('DROP TABLE more.added, more.modified, more.natural_key');
+  await gained();
   await server.sql('DO SLEEP(1)');
   await server.sql('RENAME TABLE more.filled TO more.moved');
   assert.deepEqual(await changed('dropped'), []);

@@ -52,8 +52,10 @@ describe('tables without a primary key', { skip }, () => {
     const verifier = {
       compareGainedKeys: (tables) => gained.push(...tables),
       noteTables: () => {},
+      noteNumbered: () => {},
     };
     const context = {
+      view: { cluster: () => ({ epoch: 1 }) },
       sql,
       clock: { monotonicMs: () => 0 },
       setFindings: (it) => (findings = it),

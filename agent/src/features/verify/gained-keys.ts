@@ -9,7 +9,7 @@ import { isUserSchema, type Named, quoteName } from '@radondb/mysql/sql';
 import { NumberingAlters } from './numbering-alters.ts';
 
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name, MAX(COLUMN_KEY = 'PRI') AS has_key,
-    MAX(EXTRA LIKE '%auto_increment%') AS is_numbered, MAX(CREATE_TIME) AS created,
+    MAX(EXTRA LIKE '%auto_increment%') AS is_numbered, COUNT(*) AS width, MAX(CREATE_TIME) AS created,
     MAX(CREATE_TIME) > NOW() - INTERVAL 2 MINUTE AS is_recent
   FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
   WHERE TABLE_TYPE = 'BASE TABLE' AND ${isUserSchema('TABLE_SCHEMA')}
@@ -22,6 +22,7 @@ interface Table extends Named {
   readonly hasKey: boolean;
   readonly isNumbered: boolean;
   readonly isRecent: boolean;
+  readonly columns: number;
   /** RENAME TABLE keeps it. */
   readonly created: string;
 }
@@ -29,6 +30,8 @@ interface Table extends Named {
 /** What has happened since the last check. */
 export interface TableChanges {
   readonly gainedKey: readonly Named[];
+  /** Those of `gainedKey` that certainly got a new AUTO_INCREMENT column since that check. */
+  readonly numbered: readonly Named[];
   readonly created: readonly Named[];
   readonly dropped: readonly Named[];
 }
@@ -68,8 +71,20 @@ export class GainedKeys {
     await inSlices(known ?? [], ([key, table]) => {
       if (!tables.has(key) && !renamed.has(table.created)) dropped.push(table);
     });
+    const numbered = gainedKey.filter(({ schema, name, isNumbered, columns }) => {
+      if (known === null || !isNumbered) return false;
+      const before = known.get(`${schema}\0${name}`);
+      return before
+        ? !before.isNumbered && columns > before.columns
+        : altered.has(name.toLowerCase());
+    });
     this.#known = tables;
-    return { gainedKey: named(gainedKey), created: named(created), dropped: named(dropped) };
+    return {
+      gainedKey: named(gainedKey),
+      numbered: named(numbered),
+      created: named(created),
+      dropped: named(dropped),
+    };
   }
 }
 
@@ -96,6 +111,7 @@ async function readTables(session: Session): Promise<ReadonlyMap<string, Table>>
       hasKey: Number(row['has_key']) === 1,
       isNumbered: Number(row['is_numbered']) === 1,
       isRecent: Number(row['is_recent']) === 1,
+      columns: Number(row['width']),
       created: String(row['created']),
     }),
   );

@@ -33,11 +33,12 @@ const WITHOUT_KEY = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM informat
   EXCEPT SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS WHERE COLUMN_KEY = 'PRI'`;
 
 export const primaryKeys = (
-  verifier: Pick<Verifier, 'compareGainedKeys' | 'noteTables'>,
+  verifier: Pick<Verifier, 'compareGainedKeys' | 'noteNumbered' | 'noteTables'>,
 ): BackgroundTask => ({
   name: 'primary-keys',
   runsOn: 'primary',
-  async run(signal, { sql, clock, setFindings }) {
+  async run(signal, { sql, clock, setFindings, view }) {
+    const { epoch } = view.cluster();
     const gainedKeys = new GainedKeys();
     const use = { what: 'find tables without a primary key', deadlineMs: QUERY_MS, signal };
     let checked = { ddlCount: '', atMs: Number.NEGATIVE_INFINITY };
@@ -50,6 +51,7 @@ export const primaryKeys = (
         setFindings(findingsOf(await tablesWithoutKey(session)));
         const changes = await gainedKeys.check(session);
         verifier.noteTables(changes);
+        verifier.noteNumbered(changes.numbered, epoch);
         verifier.compareGainedKeys(changes.gainedKey);
         checked = { ddlCount, atMs: beganAtMs };
       });
@@ -71,7 +73,7 @@ function findingsOf(tables: readonly string[]): readonly Finding[] {
       type: 'TablesWithoutPrimaryKey',
       status: 'True',
       reason: 'PrimaryKeyMissing',
-      message: `Tables without a primary key slow down replication and failover: ${nameList(tables.map(escapeControls))}. To add a key, copy the rows into a new table that has one (INSERT ... SELECT, then RENAME TABLE). Do not add an AUTO_INCREMENT column with ALTER TABLE: each member may number the rows differently.`,
+      message: `Tables without a primary key slow down replication and failover: ${nameList(tables.map(escapeControls))}. To add a key, copy the rows into a new table that has one (INSERT ... SELECT, then RENAME TABLE). If you add an AUTO_INCREMENT column with ALTER TABLE, each member may number the rows differently, and the replicas must then be rebuilt.`,
     },
   ];
 }

@@ -23,6 +23,7 @@ import { verifyAccount } from '../../ha/mysqld/accounts/verify-account.ts';
 import { mysqlTlsPaths } from '../../ha/mysqld/tls-paths.ts';
 import type { Link } from '../../ha/sites/link.ts';
 import { startWorker } from '../../workers/start-worker.ts';
+import { Numbering } from './numbering.ts';
 import type { VerifyInput, VerifyProgress } from './verify.worker.ts';
 
 export interface VerifierParts {
@@ -59,6 +60,7 @@ export class Verifier {
   /** When each table was found to be gone; unix milliseconds, oldest first. */
   readonly #dropped = new Map<string, number>();
   #isComparingKeys = false;
+  #numbering = new Numbering(0);
 
   constructor(parts: VerifierParts) {
     this.#parts = parts;
@@ -94,6 +96,12 @@ export class Verifier {
     });
   }
 
+  /** @param epoch in which this member, as the primary, gave them an AUTO_INCREMENT column */
+  noteNumbered(tables: readonly Named[], epoch: number): void {
+    if (this.#numbering.epoch !== epoch) this.#numbering = new Numbering(epoch);
+    for (const table of tables) this.#numbering.add(nameOf(table));
+  }
+
   /** The controller removes a dropped table from the cluster's status. */
   noteTables({ created, dropped }: Record<'created' | 'dropped', readonly Named[]>): void {
     if (this.#dropped.size > 0) for (const table of created) this.#dropped.delete(nameOf(table));
@@ -106,7 +114,12 @@ export class Verifier {
     const dropped = [...this.#dropped].map(([name, atMs]) => ({ name, atMs }));
     // Only the source learns that a table has been created again.
     const isCurrent = dropped.length > 0 && this.#epoch() !== null;
-    const past = { finished: [...this.#finished], ...(isCurrent && { dropped }) };
+    const numbering = this.#numbering.epoch === this.#epoch() && this.#numbering.found;
+    const past = {
+      finished: [...this.#finished],
+      ...(isCurrent && { dropped }),
+      ...(numbering && { numbering }),
+    };
     if (this.#full === null) return past;
     const { id, progress, requestedAtMs } = this.#full;
     const requestedAgoMs = this.#parts.clock.monotonicMs() - requestedAtMs;
@@ -156,6 +169,7 @@ export class Verifier {
     const ofSameKind = this.#finished.filter((it) => Boolean(it.only) === Boolean(only));
     const outdated = ofSameKind.length < RUNS_KEPT ? undefined : ofSameKind[0];
     this.#finished = [...this.#finished.filter((it) => it !== outdated), run];
+    this.#numbering.noteRun(run);
     log.info(run, 'compared the rows of the members');
   }
 

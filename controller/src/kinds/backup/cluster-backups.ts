@@ -102,7 +102,9 @@ export class ClusterBackups {
       return await createBackup(deps, object, backup, signal);
     }
     const nowMs = deps.now();
-    const cluster = { ...stored, object: { ...stored.object, status } };
+    // The operations are written apart from the rest of the status.
+    const { operations = [] } = stored.object.status ?? {};
+    const cluster = { ...stored, object: { ...stored.object, status: { ...status, operations } } };
     const reason = automaticBackupReason(cluster, backups, nowMs);
     const time = timeInName(new Date(nowMs - (nowMs % NAME_CHANGES_EVERY_MS)));
     const create = (labels: Record<string, string>, spec: Backup['spec']): Promise<void> =>

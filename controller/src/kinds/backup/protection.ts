@@ -1,5 +1,6 @@
 /** The condition BackupRecent, automatic backups, and the cleanup of obsolete Backups. Pure. */
 import { isNewerSeries, type MysqlClusterStatus, parseDurationMs, seriesOf } from '@radondb/api';
+import { isNumberingRepair } from '@radondb/api/agent-protocol';
 import { JOB_FAILURE_REASONS } from '@radondb/api/backup';
 import type { ConditionDraft } from '@radondb/api/status';
 import { isLostFromStore } from '@radondb/api/status';
@@ -115,7 +116,7 @@ export function automaticBackupReason(
     const foundMs = Date.parse(damaged.at(-1)?.status?.verification?.at ?? '');
     return nowMs - foundMs >= waitMs ? R.verificationFailed : null;
   }
-  const reason = unmetRequest(object.status, current);
+  const reason = unmetRequest(object.status, current) ?? afterRepair(object.status, stored);
   if (reason !== R.noBackup) return reason;
   // The first backup would slow down the members that are still starting.
   const availableMs = Date.parse(conditionOf(object.status, 'Available')?.lastTransitionTime ?? '');
@@ -182,6 +183,21 @@ function unmetRequest(
   return stored.some((it) => Date.parse(it.status?.[time] ?? '') >= Date.parse(since))
     ? null
     : reason;
+}
+
+/** The replay of an ALTER TABLE that has numbered rows can give other numbers than clients saw. */
+function afterRepair(
+  status: MysqlClusterStatus | undefined,
+  stored: readonly StoredBackup[],
+): string | null {
+  const repair = status?.operations?.find(
+    ({ operation, id, state }) =>
+      operation === 'rebuild' && state === 'Done' && isNumberingRepair(id),
+  );
+  if (repair === undefined || status?.verify?.differences.length !== 0) return null;
+  const isAfter = (it: StoredBackup): boolean =>
+    Date.parse(it.status?.startedAt ?? '') >= Date.parse(repair.startedAt);
+  return stored.some(isAfter) ? null : 'RowsNumbered';
 }
 
 /** Backups whose data retention has deleted, and the operator's own older failures. */

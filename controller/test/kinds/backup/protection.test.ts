@@ -48,6 +48,30 @@ describe('an automatic backup', () => {
     assert.equal(await automatic(world), undefined);
   });
 
+  it('follows the repair of a new AUTO_INCREMENT column, once no replica differs', async () => {
+    await using world = await BackupWorld.start();
+    await complete(world, await automatic(world));
+    world.nowMs += HOUR;
+    const after = async (id, differences) => {
+      const rebuild = {
+        operation: 'rebuild',
+        id,
+        state: 'Done',
+        message: '',
+        startedAt: world.now,
+      };
+      const verify = { updatedAt: world.now, differences, notCompared: [] };
+      await world.setCluster(UP, { operations: [rebuild], verify });
+      return await automatic(world);
+    };
+    const differs = { member: 'demo-2', source: 'demo-0', object: 'a.t', detail: '', foundAt: '' };
+    assert.equal(await after('by-hand', []), undefined);
+    assert.equal(await after('numbering/1/2/0', [differs]), undefined);
+    await complete(world, await after('numbering/1/2/1', []));
+    world.nowMs += HOUR;
+    assert.equal(await automatic(world), undefined);
+  });
+
   it('is repeated after a pause when it fails, and only three failures are kept', async () => {
     await using world = await BackupWorld.start();
     for (let failures = 0; failures < 5; failures += 1) {

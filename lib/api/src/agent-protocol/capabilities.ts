@@ -42,6 +42,8 @@ export const CAPABILITIES = [
   'account-expiry-v1',
   /** Logs every statement of an account whose policy asks for it. */
   'account-audit-v1',
+  /** Clones the primary for a rebuild that `isNumberingRepair`. */
+  'numbering-repair-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

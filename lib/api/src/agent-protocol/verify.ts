@@ -56,6 +56,13 @@ export const verifyReportSchema = Type.Object({
   finished: Type.Array(verifyRun),
   /** The latest tables that the primary has found to be gone, and when; unix milliseconds. */
   dropped: Type.Optional(Type.Array(Type.Object({ name: text, atMs: amount }))),
+  /**
+   * The tables whose rows were found to differ after this primary had given them an AUTO_INCREMENT
+   * column in its current epoch, and when the last one was found.
+   */
+  numbering: Type.Optional(
+    Type.Object({ epoch: amount, foundAtMs: amount, tables: Type.Array(text) }),
+  ),
 });
 
 export type VerifyRequest = Static<typeof verifyRequest>;

@@ -48,6 +48,8 @@ export interface VersionedDefaults {
   readonly staleReads: boolean;
   /** The default of `spec.sites.waitForPeer`. */
   readonly waitForPeer: boolean;
+  /** Whether replicas are rebuilt when a new AUTO_INCREMENT column has other numbers on them. */
+  readonly repairsNumbering: boolean;
   /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
   readonly openNetworkPolicy: boolean;
   /** Whether pods stay out of meshes, avoid each other's nodes and follow their limits. */
@@ -88,6 +90,7 @@ const FIRST: VersionedDefaults = {
   threadsFollowRequest: false,
   staleReads: true,
   waitForPeer: false,
+  repairsNumbering: false,
   openNetworkPolicy: true,
   platformDefaults: false,
   plansForWorkers: false,
@@ -156,6 +159,7 @@ const EIGHTH: VersionedDefaults = {
   ...SEVENTH,
   rowEventBytes: 1024 ** 2,
   waitForPeer: true,
+  repairsNumbering: true,
 };
 
 const VERSIONS = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH] as const;

@@ -123,7 +123,7 @@ export const clusterBackupSchema = Type.Object(
       Type.Boolean({
         default: true,
         description:
-          'Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive. It also makes up a scheduled backup that failed for a temporary reason.',
+          'Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, a gap, or renumbered rows. It also makes up a scheduled backup that failed for a temporary reason.',
       }),
     ),
     proveRecovery: Type.Optional(

@@ -167,7 +167,7 @@ const operationSchema = Type.Object(
     id: Type.String({
       maxLength: 63,
       description:
-        'Request ID from the annotation, schedule/TIME for a scheduled comparison, statefulset/TIME or reader-statefulset/TIME for kubectl rollout restart, or degrade/TIME for a recovery started by quorumLossPolicy.',
+        'Request ID from the annotation, or a prefix that names the cause: schedule/, numbering/ (a new AUTO_INCREMENT column), statefulset/ or reader-statefulset/ (kubectl rollout restart), or degrade/ (quorumLossPolicy).',
     }),
     state: Type.Enum(['Running', 'Done', 'Refused', 'Failed'], {
       type: 'string',
@@ -186,13 +186,11 @@ const operationSchema = Type.Object(
     podUid: Type.Optional(text('Member restart: the pod that is being replaced.')),
     acceptedAt: Type.Optional(
       text(
-        'Rebuild: when the member accepted the request. Switchover: when the wait for a warm replica ended (RFC 3339).',
+        'Rebuild: when the member accepted it. Recover: when lost XA transactions were accepted. Switchover: when the wait for a warm replica ended (RFC 3339).',
       ),
     ),
     waitsUntil: Type.Optional(
-      text(
-        'Switchover: the end of the wait for a warm replica (RFC 3339). Set only while it waits.',
-      ),
+      text('Switchover: the end of a current wait for a warm replica (RFC 3339).'),
     ),
     writesShutMs: Type.Optional(count('Switchover: write outage in milliseconds.')),
     startedAt: text('When the operation started (RFC 3339).'),
@@ -200,7 +198,7 @@ const operationSchema = Type.Object(
       text('When the operation finished (RFC 3339). Omitted while it is running.'),
     ),
   },
-  { description: 'One planned operation, requested by annotation.' },
+  { description: 'One planned operation.' },
 );
 
 const copySchema = Type.Object(

@@ -2643,7 +2643,7 @@ spec:
                     automatic:
                       type: boolean
                       default: true
-                      description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive. It also makes up a scheduled backup that failed for a temporary reason."
+                      description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, a gap, or renumbered rows. It also makes up a scheduled backup that failed for a temporary reason."
                     proveRecovery:
                       type: boolean
                       description: "After each backup, a Job restores the previous one, replays the archive and compares the result with the new backup. It downloads both backups. Default: false."
@@ -6376,7 +6376,7 @@ spec:
                       - state
                       - message
                       - startedAt
-                    description: One planned operation, requested by annotation.
+                    description: One planned operation.
                     properties:
                       operation:
                         type: string
@@ -6385,7 +6385,7 @@ spec:
                       id:
                         type: string
                         maxLength: 63
-                        description: Request ID from the annotation, schedule/TIME for a scheduled comparison, statefulset/TIME or reader-statefulset/TIME for kubectl rollout restart, or degrade/TIME for a recovery started by quorumLossPolicy.
+                        description: "Request ID from the annotation, or a prefix that names the cause: schedule/, numbering/ (a new AUTO_INCREMENT column), statefulset/ or reader-statefulset/ (kubectl rollout restart), or degrade/ (quorumLossPolicy)."
                       state:
                         enum:
                           - Running
@@ -6414,10 +6414,10 @@ spec:
                         description: "Member restart: the pod that is being replaced."
                       acceptedAt:
                         type: string
-                        description: "Rebuild: when the member accepted the request. Switchover: when the wait for a warm replica ended (RFC 3339)."
+                        description: "Rebuild: when the member accepted it. Recover: when lost XA transactions were accepted. Switchover: when the wait for a warm replica ended (RFC 3339)."
                       waitsUntil:
                         type: string
-                        description: "Switchover: the end of the wait for a warm replica (RFC 3339). Set only while it waits."
+                        description: "Switchover: the end of a current wait for a warm replica (RFC 3339)."
                       writesShutMs:
                         type: integer
                         description: "Switchover: write outage in milliseconds."

@@ -120,7 +120,12 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await patch(null);
   });
 
-  it('compares a table at once that has gained its primary key', async (t) => {
+  it('compares a table at once that has gained its primary key, and rebuilds nothing if another differs', async (t) => {
+    const { primary } = await demo.status();
+    const admin = await adminOf(demo, primary, (await demo.member(primary)).local.mysqlAddress);
+    await admin.query('SET sql_log_bin = 0');
+    await admin.query('UPDATE ledger.account SET flag = 9 WHERE id = 150');
+    admin.destroy();
     const [a, b] = [await connect(), await connect()];
     t.after(() => Promise.all([a.end(), b.end()]));
     await a.query('CREATE TABLE tag (v VARCHAR(9))');
@@ -140,6 +145,10 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
       (await differences()).map(({ member, object }) => `${member} ${object}`),
       (await demo.replicas()).map((member) => `${member} app.tag`),
     );
+    const repair = async () =>
+      (await demo.status()).operations.filter(({ id }) => id.startsWith('numbering/'));
+    await demo.eventually('all tables', async () => (await repair())[0]?.finishedAt, 120_000);
+    assert.match((await repair())[0].message, /ledger\.account/);
   });
 
   it('backs up the primary and holds its restart, until a replica is rebuilt', async () => {
@@ -155,11 +164,6 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     const restart = async () =>
       (await demo.status()).operations.find(({ operation }) => operation === 'restart');
     const { primary } = await demo.status();
-    const admin = await adminOf(demo, primary, (await demo.member(primary)).local.mysqlAddress);
-    await admin.query('SET sql_log_bin = 0');
-    await admin.query('UPDATE ledger.account SET flag = 9 WHERE id = 150');
-    admin.destroy();
-    await demo.run('verify', 'demo', '--load', '100');
     await becomes('RowsDiffer');
     assert.equal(await donorOfBackup(), primary);
     assert.match((await demo.run('switchover', 'demo')).err, /same rows as/);
@@ -168,6 +172,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     const waits = async () => /radondb rebuild demo/.test((await restart())?.message);
     await demo.eventually('the restart waits', waits, 180_000);
     assert.equal((await demo.status()).primary, primary);
+    assert.ok(!(await demo.status()).operations.some(({ id }) => /^numbering(\/\d+){3}$/.test(id)));
     const [, rebuilt] = await demo.replicas();
     await demo.ok('rebuild', 'demo', rebuilt);
     await demo.eventually('the restart', async () => (await restart()).state === 'Done', 180_000);

@@ -4,6 +4,7 @@
  */
 
 import { containsGtids, EMPTY_GTIDS, formatGtidSet, type GtidSet, unionGtids } from '@radondb/api';
+import { isNumberingRepair } from '@radondb/api/agent-protocol';
 import { aborted, codeOf, messageOf } from '@radondb/runtime';
 import { chooseCloneDonor } from '../../core/clone.ts';
 import type { PrimaryTerm } from '../../core/cluster-log.ts';
@@ -90,6 +91,8 @@ async function findDonor(
   const { cluster, config, repair, series } = context;
   const { primary } = primaryTerm;
   if (primary === config.member) return { donor: `site ${cluster.state.site?.peer}`, from: 'site' };
+  // This agent may not have learned yet that the other replicas differ too.
+  if (isNumberingRepair(repair.requestId)) return { donor: primary, from: 'primary' };
   const names = otherVoters(context).filter((it) => it !== primary && !repair.failedDonors.has(it));
   const reports = (await reportsOf(context, names)).filter((it) => it !== null);
   const own = { series: series?.program, differing: config.election?.differing ?? [] };

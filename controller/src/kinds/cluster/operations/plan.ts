@@ -10,9 +10,11 @@ import {
   REMEMBERED_OPERATIONS,
   readRequest,
 } from '@radondb/api';
+import { isNumberingRepair } from '@radondb/api/agent-protocol';
 import type { KubeObject } from '@radondb/kube';
 import type { Action } from '../actions.ts';
 import type { FeaturePlan } from '../feature.ts';
+import { numberingRepair } from './numbering-repair.ts';
 import type { OperationOrder, OperationsInput } from './operation.ts';
 import { ended, eventOf, warningOf } from './record.ts';
 import { isOperationName, operationNamed } from './table.ts';
@@ -39,6 +41,7 @@ export function planOperations(input: OperationsInput, due?: OperationStatus): O
     ...annotated,
     ...(input.rolloutRestarts ?? []),
     ...scheduledVerify(input, before),
+    ...numberingRepair(input, before),
   ];
   const valid = requests.flatMap((it) => ('problem' in it ? [] : [it]));
   const polled = before.map((it) => (isRunning(it) ? poll(it, valid, input) : it));
@@ -77,8 +80,8 @@ export function planOperations(input: OperationsInput, due?: OperationStatus): O
     actions: order === undefined ? stored : [...stored, { do: 'order-operation', order }],
     changesPrimary,
     ...(changesPrimary && { busyRequeueMs: AFTER_SWITCHOVER_MS }),
-    // Nobody waits for a scheduled comparison, and it can take days.
-    isBusy: all.some((it) => isRunning(it) && !isScheduled(it)),
+    // Nobody waits for an automatic comparison, and it can take days.
+    isBusy: all.some((it) => isRunning(it) && !isAutomaticComparison(it)),
   };
 }
 
@@ -112,6 +115,10 @@ function actionOf({ operation }: OperationStatus): string {
 
 function isRunning({ state }: OperationStatus): boolean {
   return state === 'Running';
+}
+
+function isAutomaticComparison(record: OperationStatus): boolean {
+  return isScheduled(record) || (record.operation === 'verify' && isNumberingRepair(record.id));
 }
 
 function isKnown(

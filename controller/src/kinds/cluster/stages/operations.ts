@@ -1,3 +1,4 @@
+import { FIRST_DEFAULTS_VERSION, versionedDefaults } from '@radondb/api';
 import { podFacts } from '../facts/pods.ts';
 import { rolloutRestarts } from '../facts/rollout-restart.ts';
 import type { OperationsInput } from '../operations/operation.ts';
@@ -29,6 +30,8 @@ export function planRequests(
     rolloutRestarts: rolloutRestarts(observation),
     isPaused,
     isValid: problems.length === 0,
+    repairsNumbering: versionedDefaults(persisted?.defaultsVersion ?? FIRST_DEFAULTS_VERSION)
+      .repairsNumbering,
     tls,
     pending: automatic.pending,
     ddl,

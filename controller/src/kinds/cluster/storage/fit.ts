@@ -7,7 +7,7 @@ import { replacementOf, volumesOf } from './state.ts';
 import { bytesOf, GIB, isTooLarge, MIB, sizeText, usualSize } from './volume.ts';
 
 /** A clone runs through an empty server on the same volume. */
-const CLONE_RESERVE_BYTES = 256 * MIB;
+export const CLONE_RESERVE_BYTES: number = 256 * MIB;
 /**
  * How full the new volume may be. The rest is for binary logs. The gap between the two limits keeps
  * a replacement from repeatedly starting and stopping.

@@ -1,0 +1,42 @@
+/**
+ * Remembers the tables that this primary has numbered with a new AUTO_INCREMENT column, until a
+ * comparison shows whether the replicas have the same numbers. Each instance covers one epoch.
+ */
+import type { VerifyReport, VerifyRun } from '@radondb/api/agent-protocol';
+
+const MAX_REPORTED = 100;
+
+export class Numbering {
+  readonly epoch: number;
+  readonly #uncompared = new Set<string>();
+  #found: VerifyReport['numbering'];
+
+  constructor(epoch: number) {
+    this.epoch = epoch;
+  }
+
+  get found(): VerifyReport['numbering'] {
+    return this.#found;
+  }
+
+  add(table: string): void {
+    this.#uncompared.add(table);
+  }
+
+  /** Only the first result for a table counts. A later difference has another cause. */
+  noteRun({ only, members, finishedAtMs }: VerifyRun): void {
+    const differences = members.flatMap(({ comparison }) => comparison?.differences ?? []);
+    for (const table of this.#uncompared) {
+      const differs = differences.some(({ name, problem }) => name === table && problem === 'rows');
+      const wasCompared = members.every(({ comparison }) =>
+        comparison?.skipped.every(({ name }) => name !== table),
+      );
+      if (differs) {
+        const tables = [...new Set(this.#found?.tables).add(table)].slice(-MAX_REPORTED);
+        this.#found = { epoch: this.epoch, foundAtMs: finishedAtMs, tables };
+      }
+      if (differs || (wasCompared && (only?.includes(table) ?? true)))
+        this.#uncompared.delete(table);
+    }
+  }
+}

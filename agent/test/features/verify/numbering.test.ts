@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Numbering } from '../../../src/features/verify/numbering.ts';
+
+const differing = (name, problem = 'rows') => ({
+  comparison: { differences: [{ name, problem }], skipped: [] },
+});
+const EQUAL = { comparison: { differences: [], skipped: [] } };
+
+/** What is reported after these comparisons, if the primary has numbered a.t and a.u. */
+function after(...runs) {
+  const numbering = new Numbering(4);
+  for (const table of ['a.t', 'a.u']) numbering.add(table);
+  for (const [index, [only, ...members]] of runs.entries())
+    numbering.noteRun({ only, members, finishedAtMs: index });
+  return numbering.found;
+}
+
+test('tables whose rows differ add up, with the time of the last', () => {
+  const found = after([['a.t'], EQUAL, differing('a.t')], [['a.u'], differing('a.u')]);
+  assert.deepEqual(found, { epoch: 4, foundAtMs: 1, tables: ['a.t', 'a.u'] });
+});
+
+test('other tables and other kinds of difference do not count', () => {
+  assert.equal(after([undefined, differing('a.other')]), undefined);
+  assert.equal(after([['a.t'], differing('a.t', 'definition')]), undefined);
+});
+
+test('only the first complete result for a table counts', () => {
+  const again = [undefined, differing('a.t')];
+  assert.equal(after([['a.t'], EQUAL], again), undefined);
+  assert.equal(after(again, again).foundAtMs, 0);
+  assert.equal(after([['a.t'], EQUAL, { error: 'It is behind' }], again).foundAtMs, 1);
+});
