@@ -259,8 +259,8 @@ export interface RecoveryFindings {
   readonly onProgress?: (description: string) => void;
   /** Transactions were lost from the relay log. `gone` is empty if they are unknown. */
   onLoss(gone: GtidSet): Promise<void>;
-  /** The rows may not match the GTIDs. */
-  onUnsound(why: string): Promise<void>;
+  /** The rows may not match the GTIDs. `suspects` are the XA transactions that can be missing. */
+  onUnsound(why: string, suspects: GtidSet): Promise<void>;
 }
 
 export type RewindOutcome =

@@ -16,6 +16,7 @@ import { type ClusterRecovery, parseGtidSet } from '@radondb/api';
 import { choosePrimary } from '../../src/ha/core/choose.ts';
 import { applyEntry, currentPrimaryTerm, EMPTY_CLUSTER } from '../../src/ha/core/cluster-log.ts';
 import { MemberFile, MemberFileError, type MemberRecord } from '../../src/ha/disk/member-file.ts';
+import { lostXaOf, markUnsound } from '../../src/ha/disk/unsound.ts';
 import {
   comeBack,
   historyOf,
@@ -176,4 +177,13 @@ suite('a disk from before a recovery', () => {
     await assert.rejects(openAgain(identity, { clusterId: 'x' }), MemberFileError);
     await assert.rejects(openAgain(identity, { clusterId: 'y.2' }), MemberFileError);
   });
+});
+
+test('lost XA transactions are given up only on request, and the other members are then rebuilt', async (t) => {
+  const lost = markUnsound('recovery', 'lost', { gtids: `${UUID}:70`, folder: 'saved' });
+  const recovery = { ...RECOVERY, acceptsLostXa: true };
+  assert.ok(lostXaOf(await openAgain(await aDisk(t, 'demo-1', lost))));
+  assert.equal(lostXaOf(await openAgain(await aDisk(t, 'demo-1', lost), { recovery })), undefined);
+  assert.equal((await openAgain(await aDisk(t, 'demo-2', {}))).unsound, undefined);
+  assert.match((await openAgain(await aDisk(t, 'demo-2', {}), { recovery })).unsound, /lost XA/);
 });

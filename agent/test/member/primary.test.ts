@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { suite, test } from 'node:test';
+import { lostXaOf, markUnsound } from '../../src/ha/disk/unsound.ts';
 import { isReadable } from '../../src/ha/member/report/describe.ts';
 import { recordEmptiedTables } from '../../src/ha/mysqld/clone/emptied-tables.ts';
 import { mysqldLayout } from '../../src/ha/mysqld/layout.ts';
@@ -143,6 +144,23 @@ suite('the elected member', () => {
     raft.commit(elect(3, 'A', '1:1-9'));
     await reaches('primary');
     assert.equal(file.record.unsound, 'XA transactions are missing');
+  });
+
+  test('never serves without XA transactions that it can name, even if it cannot save them', async (t) => {
+    const record = markUnsound('recovery', 'lost', { gtids: String(gtids('1:9')) });
+    const { server, raft, context, file, ask } = await aMember(t, {
+      name: 'A',
+      log: REVOKED_2,
+      record,
+    });
+    server.saveBinlogs = () => Promise.reject(new Error('ENOSPC'));
+    assert.equal((await ask(2)).candidate, true);
+    raft.commit(elect(2, 'A', '1:1-9'));
+    await eventually('refuses', () => context.primaryState.refused?.epoch === 2);
+    assert.equal(lostXaOf(file.record).folder, mysqldLayout(context.config.directory).data);
+    raft.commit(revoke(3));
+    assert.match((await ask(3)).reason, /may lack the rows of the XA transactions .*:9$/u);
+    assert.equal(server.calls('allowWrites'), 0);
   });
 
   test('is no longer scheduled for a rebuild once it has applied its whole relay log', async (t) => {

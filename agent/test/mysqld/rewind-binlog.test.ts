@@ -230,7 +230,10 @@ suite('a rewind', () => {
       ],
       ['No attempts to commit, rollback or prepare any transactions.', 0, 0],
     ] as const)
-      assert.deepEqual(rolledBackIn(line(text)), { internal, xa }, text);
+      assert.partialDeepStrictEqual(rolledBackIn(line(text)), { internal, xa }, text);
+    const both =
+      'Successfully committed 3 internal transaction(s). Successfully committed 1, rolled back 2 XA transaction(s). ';
+    assert.deepEqual(rolledBackIn(line(both)), { internal: 0, xa: 2, committed: 4 });
   });
 
   test('that is refused changes nothing', async (t) => {

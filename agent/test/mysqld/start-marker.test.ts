@@ -39,7 +39,8 @@ test('XA transactions are checked without the error log if a reboot interrupted 
   await writeFile(join(folder, 'binlog.index'), './binlog.000001\n');
   const start = async (prepared) => {
     const began = await marker.beforeStart({ ...BEGIN, binlog });
-    return await whyUnsound({ rows: async () => prepared }, { ...began, logFile, cut: 0 });
+    const sql = { rows: async () => prepared };
+    return (await whyUnsound(sql, { ...began, logFile, cut: 0 }))?.why ?? null;
   };
   await writeFile(
     file,

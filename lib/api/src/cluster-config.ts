@@ -59,6 +59,8 @@ export interface ClusterRecovery {
   readonly epoch: number;
   /** The member first puts the data of restore `id`, or its undo copy, in place. */
   readonly restore?: 'apply' | 'undo';
+  /** The user accepts the member's rows although it has lost XA transactions. */
+  readonly acceptsLostXa?: boolean;
 }
 
 /**
@@ -196,6 +198,7 @@ const clusterConfigSchema = Type.Object({
       id: textSchema,
       member: textSchema,
       restore: Type.Optional(Type.Enum(['apply', 'undo'], { type: 'string' })),
+      acceptsLostXa: Type.Optional(Type.Boolean()),
       epoch: Type.Integer({ minimum: 0, 'x-radondb-message': 'must be 0 or more' }),
     }),
   ),

@@ -143,3 +143,19 @@ for (const [what, outage, message] of [
     assert.equal(stalled.status, 'False');
     assert.match(stalled.message, message);
   });
+
+test('lost XA transactions come with their steps, unless another member may have the rows', () => {
+  const held = { lostXa: { gtids: 'u:7', folder: '/saved' } };
+  const says = noCandidate;
+  const all = stalledWith({ says, A: held, B: held, C: held, spec: NO_FAILOVER });
+  assert.equal(all.reason, 'ElectionBlocked');
+  assert.match(
+    all.message,
+    /transactions u:7,.* C:\/saved .* recover demo C -n \S+ --accept-data-loss\n/su,
+  );
+  const waiting = stalledWith({ says, A: null, B: held, C: held });
+  assert.equal(waiting.status, 'False');
+  assert.match(waiting.message, /A does not answer and may have them/u);
+  assert.match(stalledWith({ says, A: held, spec: NO_FAILOVER }).message, /failover is off/u);
+  assert.match(stalledWith({ says, A: held, B: { fencedByHand: true } }).message, /unfence/u);
+});

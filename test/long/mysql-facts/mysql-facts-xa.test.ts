@@ -92,7 +92,8 @@ describe('a SIGKILL while an XA transaction waits for its acknowledgement', { sk
     const unsound: string[] = [];
     await member.server.start(NEVER, {
       onLoss: async () => assert.fail('it has lost what it received'),
-      onUnsound: async (why) => void unsound.push(why),
+      onUnsound: async (why, suspects) =>
+        void unsound.push(`${why} (${countGtids(suspects)} commits)`),
     });
     return unsound;
   }
@@ -145,7 +146,7 @@ describe('a SIGKILL while an XA transaction waits for its acknowledgement', { sk
     const { unsound, admin } = await killedIn('several', last, [THREE]);
     assert.deepEqual(await rowsOf(admin), [THREE], 'mysqld has been mended: say so in the docs');
     assert.equal(unsound.length, 1);
-    assert.match(unsound[0] ?? '', /1 XA transaction/u);
+    assert.match(unsound[0] ?? '', /1 XA transaction.*\(1 commits\)/u);
     admin.destroy();
   });
 
@@ -160,6 +161,7 @@ describe('a SIGKILL while an XA transaction waits for its acknowledgement', { sk
     const [prepared] = await admin.query<RowDataPacket[]>('XA RECOVER');
     assert.deepEqual(prepared, []);
     assert.equal(unsound.length, 1);
+    assert.match(unsound[0] ?? '', /\(0 commits\)/u);
     assert.deepEqual(await compressedXids(), ['1:6d756368206c6f6e676572:']);
     admin.destroy();
   });

@@ -1,5 +1,7 @@
 /** Why the rows of a member may not match its GTID set, as recorded in the member file. */
 
+import { type GtidSet, isEmptyGtids, parseGtidSet, unionGtids } from '@radondb/api';
+
 export type UnsoundKind =
   /** Crash recovery has rolled back prepared XA transactions. */
   | 'recovery'
@@ -12,11 +14,22 @@ export type UnsoundKind =
   /** The source has never sent some transactions. */
   | 'skipped';
 
+/** XA transactions that are in the binlog, and whose rows crash recovery may have rolled back. */
+export interface LostXa {
+  readonly gtids: string;
+  /** Where their binlogs are. They are saved when this member is first elected. */
+  readonly folder?: string;
+}
+
 export interface UnsoundFields {
   /** The explanation for users. Absent or null: the data is sound. */
   readonly unsound?: string | null;
   /** The kind applies only while `text` equals `unsound`. */
-  readonly unsoundKind?: { readonly kind: UnsoundKind; readonly text: string };
+  readonly unsoundKind?: {
+    readonly kind: UnsoundKind;
+    readonly text: string;
+    readonly lostXa?: LostXa;
+  };
 }
 
 /** How the explanations begin that 0.2.0 and earlier stored without a kind. The first match applies. */
@@ -27,8 +40,18 @@ const LEGACY_PREFIXES: readonly (readonly [prefix: string, kind: UnsoundKind])[]
 ];
 
 /** Returns the change of the member file that marks the data as unsound. */
-export function markUnsound(kind: UnsoundKind, text: string): UnsoundFields {
-  return { unsound: text, unsoundKind: { kind, text } };
+export function markUnsound(kind: UnsoundKind, text: string, lostXa?: LostXa): UnsoundFields {
+  return { unsound: text, unsoundKind: { kind, text, ...(lostXa && { lostXa }) } };
+}
+
+/** Like `markUnsound`, after a crash recovery. It keeps what an earlier one has lost. */
+export function markRolledBack(before: UnsoundFields, text: string, lost: GtidSet): UnsoundFields {
+  const all = unionGtids(parseGtidSet(lostXaOf(before)?.gtids ?? ''), lost);
+  return markUnsound('recovery', text, isEmptyGtids(all) ? undefined : { gtids: String(all) });
+}
+
+export function lostXaOf({ unsound, unsoundKind }: UnsoundFields): LostXa | undefined {
+  return unsoundKind?.text === unsound ? unsoundKind?.lostXa : undefined;
 }
 
 /** Returns null if the data is sound. */

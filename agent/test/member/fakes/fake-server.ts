@@ -143,6 +143,7 @@ export class FakeServer implements ControlledMysqld {
 
   /** The inconsistency that the next start reports. */
   unsound: string | null = null;
+  lostXa = EMPTY_GTIDS;
 
   async start(signal: AbortSignal, found?: RecoveryFindings): Promise<void> {
     if (this.state !== 'down') throw new Error('is not down');
@@ -161,7 +162,7 @@ export class FakeServer implements ControlledMysqld {
     this.retrieved = subtractGtids(this.retrieved, this.drops);
     if (!isEmptyGtids(this.drops)) await found?.onLoss(this.drops);
     this.drops = EMPTY_GTIDS;
-    if (this.unsound !== null) await found?.onUnsound(this.unsound);
+    if (this.unsound !== null) await found?.onUnsound(this.unsound, this.lostXa);
     this.unsound = null;
     this.state = 'up';
   }

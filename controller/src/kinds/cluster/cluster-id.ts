@@ -77,7 +77,8 @@ function orderOf(observation: Observation): ClusterRecovery | null {
   const record = runningRecovery(cluster);
   if (record === null || !isStillRequested(record, cluster)) return null;
   if (whyCanceled(record, observation) !== null) return null;
-  return { id: record.id, member: record.member ?? '', epoch: record.epoch ?? 0 };
+  const { id, member = '', epoch = 0, acceptedAt } = record;
+  return { id, member, epoch, ...(acceptedAt !== undefined && { acceptsLostXa: true }) };
 }
 
 export function hasStopped({ cluster, objects }: Observation): boolean {

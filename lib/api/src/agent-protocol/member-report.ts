@@ -212,6 +212,8 @@ const memberReportSchema = Type.Object({
   errant: textOrNull,
   /** The error at which its applier has stopped. It still receives and acknowledges. */
   applierStopped: Type.Optional(text),
+  /** The XA transactions that its crash recovery may have lost, and where their binlogs are. */
+  lostXa: Type.Optional(Type.Object({ gtids: text, folder: Type.Optional(text) })),
   logins: Type.Optional(loginReportSchema),
   /** The latest request to apply the relay log in spite of row conflicts. */
   forceApply: Type.Optional(forceApplyReportSchema),

@@ -6,6 +6,7 @@ import { countGtids, EMPTY_GTIDS } from '../gtid.ts';
 import { parseTimeUs } from '../restore-point.ts';
 import type { MysqlCluster, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { available } from './conditions.ts';
+import { lostXaAdvice } from './lost-xa.ts';
 import { chooseSurvivor, contentOf, lastPrimary } from './survivor.ts';
 import { applierErrorOf, type ClusterView, type ConditionDraft, quorumOf } from './view.ts';
 
@@ -153,10 +154,14 @@ function withoutCandidate(message: string, outage: Outage): Advice {
       needsUser,
       message: `${message}. To allow ${fenced}, run: kubectl radondb unfence ${name} ${fenced}`,
     };
+  const lostXa = lostXaAdvice(cluster, reports, unreachable);
+  // Otherwise the remedies below can promote a member that has the rows.
+  if (lostXa !== null && reports.every((it) => it.lostXa)) return { needsUser, message: lostXa };
   if (!applyDefaults(cluster).spec.ha.failover.enabled)
     return withoutFailover(outage, needsUser && withoutLog.length > 0);
   const stopped = namesOf(reports, (it) => applierErrorOf(it) !== null);
-  if (stopped.length === 0) return { needsUser, message: `${message}. ${recovery(outage)}` };
+  if (stopped.length === 0)
+    return { needsUser, message: lostXa ?? `${message}. ${recovery(outage)}` };
   return {
     needsUser,
     message: `Replication has stopped at an error on ${stopped.join(', ')}. If the former primary is lost, run: kubectl radondb force-apply ${name} --ignore-conflicts`,

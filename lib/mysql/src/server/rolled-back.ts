@@ -14,23 +14,31 @@ const READ_BYTES = 64 * 1024;
 export interface RolledBack {
   readonly internal: number;
   readonly xa: number;
+  /** The transactions of both kinds that it has committed instead. */
+  readonly committed: number;
 }
 
 export function rolledBackIn(line: string): RolledBack {
-  const [, internal, xa] = ROLLED_BACK.exec(line) ?? [];
-  return { internal: Number(internal ?? 0), xa: Number(xa ?? 0) };
+  const [found, internal, xa] = ROLLED_BACK.exec(line) ?? [];
+  const counts = found === undefined ? [] : [...line.matchAll(/\bcommitted (\d+)/gu)];
+  const committed = counts.reduce((sum, [, count]) => sum + Number(count), 0);
+  return { internal: Number(internal ?? 0), xa: Number(xa ?? 0), committed };
 }
 
 /**
  * Returns the maximum counts instead of their sum, as a later start can repeat the same rollback.
  */
 export async function rolledBackSince(logFile: string, from: number): Promise<RolledBack> {
-  let most: RolledBack = { internal: 0, xa: 0 };
+  let most: RolledBack = { internal: 0, xa: 0, committed: 0 };
   await using handle = await open(logFile, 'r');
   const lines = handle.readLines({ start: from, highWaterMark: READ_BYTES });
   for await (const line of lines) {
-    const { internal, xa } = rolledBackIn(line);
-    most = { internal: Math.max(most.internal, internal), xa: Math.max(most.xa, xa) };
+    const { internal, xa, committed } = rolledBackIn(line);
+    most = {
+      internal: Math.max(most.internal, internal),
+      xa: Math.max(most.xa, xa),
+      committed: Math.max(most.committed, committed),
+    };
   }
   return most;
 }

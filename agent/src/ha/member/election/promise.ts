@@ -35,6 +35,7 @@ import { seriesField } from '../series.ts';
 import { ownGtids } from '../server-uuids.ts';
 import { stopwatch } from '../stopwatch.ts';
 import { disconnectClients } from '../supervisor/disconnect-clients.ts';
+import { whyLacksXa } from './lost-xa.ts';
 
 const RECEIVER_DEADLINE_MS = 2_500;
 /** The election priority of an impaired member. All others have 0 or more. */
@@ -252,5 +253,5 @@ export function whyNoCandidate(context: MemberContext): string | null {
   if (unstartable !== null) return unstartable;
   if (primaryState.refused !== null && primaryState.refused.epoch === cluster.state.epoch)
     return primaryState.refused.why;
-  return whyCannotApply(context);
+  return whyLacksXa(context) ?? whyCannotApply(context);
 }

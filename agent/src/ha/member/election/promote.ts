@@ -26,6 +26,7 @@ import { hasDiskFault, staysReadOnly } from '../roles.ts';
 import { seriesField } from '../series.ts';
 import type { TimedStep } from '../stopwatch.ts';
 import { disconnectClients } from '../supervisor/disconnect-clients.ts';
+import { declineForXa } from './lost-xa.ts';
 import { awaitAcknowledgers, awaitOtherCandidate, commitBarrier } from './wait-for-replicas.ts';
 
 /** This member cannot open the epoch that it was elected for, so a new election is needed. */
@@ -154,6 +155,8 @@ async function applyBase(
       `its relay log has ${formatGtidSet(unapplied)}, which the election did not include`,
     );
   }
+  const lacking = await declineForXa(context, { base, epoch: primaryTerm.epoch }, signal);
+  if (lacking !== null) throw new EpochRefusedError(lacking);
   return held;
 }
 

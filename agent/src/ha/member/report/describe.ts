@@ -18,7 +18,7 @@ import {
 } from '../../core/cluster-log.ts';
 import { isStandby } from '../../core/site.ts';
 import { isAmnesiac } from '../../disk/member-file.ts';
-import { type UnsoundKind, unsoundKindOf } from '../../disk/unsound.ts';
+import { lostXaOf, type UnsoundKind, unsoundKindOf } from '../../disk/unsound.ts';
 import type { MysqlObservation, RaftStatus } from '../../ports.ts';
 import type { Needs } from '../context.ts';
 import { electionPriority, whyNoCandidate } from '../election/promise.ts';
@@ -361,9 +361,15 @@ function explainState({ observed, repair }: Needs<'observed' | 'repair'>, member
 
 function repairReport(
   context: Needs<'file' | 'repair'>,
-): Pick<MemberReport, 'errant' | 'rebuild' | 'donor'> {
+): Pick<MemberReport, 'errant' | 'rebuild' | 'donor' | 'lostXa'> {
   const { errant, copy } = context.repair;
-  return { errant, rebuild: rebuildReport(context), ...(copy && { donor: copy.plan.donor }) };
+  const lostXa = lostXaOf(context.file.record);
+  return {
+    errant,
+    rebuild: rebuildReport(context),
+    ...(lostXa && { lostXa }),
+    ...(copy && { donor: copy.plan.donor }),
+  };
 }
 
 function rebuildReport({ file, repair }: Needs<'file' | 'repair'>): RebuildReport | null {

@@ -8,7 +8,7 @@ import { lacksNativeAio } from '@radondb/mysql/server';
 import type { Clock, Logger } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../../config/agent-config.ts';
 import { isOnDisk, type MemberFile } from '../../disk/member-file.ts';
-import { markUnsound } from '../../disk/unsound.ts';
+import { markRolledBack } from '../../disk/unsound.ts';
 import { dropLinkAccount } from '../../mysqld/accounts/site-accounts.ts';
 import { readEmptiedTables } from '../../mysqld/clone/emptied-tables.ts';
 import type { InstalledSeries } from '../../mysqld/installed-series.ts';
@@ -158,7 +158,7 @@ export class MysqldSupervisor {
     await server.start(signal, {
       onProgress,
       onLoss: () => file.markAmnesiac(file.record.promise),
-      onUnsound: (unsound) => file.update(markUnsound('recovery', unsound)),
+      onUnsound: (why, suspects) => file.update(markRolledBack(file.record, why, suspects)),
     });
     this.startMs = Math.round(clock.monotonicMs() - beganAtMs);
     // Recovery has left no prepared transaction to rewind (I9), or to kill mysqld for (X1).

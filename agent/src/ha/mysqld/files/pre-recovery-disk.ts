@@ -11,6 +11,7 @@ import type { Logger } from '@radondb/runtime';
 import { exists, renameDurably } from '@radondb/runtime/files';
 import type { RecoveredHistory } from '../../core/cluster-log.ts';
 import type { MemberRecord } from '../../disk/member-file.ts';
+import { markUnsound } from '../../disk/unsound.ts';
 import type { MysqldServer } from '../../ports.ts';
 import { mysqldLayout } from '../layout.ts';
 import { swapRestored } from './restored-folders.ts';
@@ -60,9 +61,19 @@ export async function comeBack(
   };
   if (!founds) {
     log.warn({ clusterId }, 'the cluster was recovered from another member; rejoining it');
+    // Equal GTID sets no longer mean equal rows.
+    const mayDiffer = recovery?.acceptsLostXa === true && record.hadData && !record.unsound;
+    const why = 'the cluster was recovered from a member that had lost XA transactions';
     // Transactions beyond the recovered history may have been acknowledged, so they are removed by
     // a clone, never by a rewind.
-    return { ...record, ...since, inService: null, lastPrimaryEpoch: null, amnesiaSinceEpoch: 0 };
+    return {
+      ...record,
+      ...since,
+      ...(mayDiffer && markUnsound('recovery', why)),
+      inService: null,
+      lastPrimaryEpoch: null,
+      amnesiaSinceEpoch: 0,
+    };
   }
   const { epoch } = recovery;
   // The GTIDs of transactions that this member has lost must not be reused (I11).
@@ -74,6 +85,7 @@ export async function comeBack(
     lastPrimaryEpoch: epoch,
     amnesiaSinceEpoch: null,
     founds: { epoch },
+    ...(recovery.acceptsLostXa && { unsound: null }),
     ...(isRestore && { inService: null, hadData: true, unsound: null }),
   };
 }

@@ -59,8 +59,8 @@ export async function reportRecovery(start: {
   const unsound = await whyUnsound(sql, { ...began, logFile: layout.log, cut });
   if (unsound === null) return;
   log.error(
-    { why: unsound, ...began },
+    { why: unsound.why, gtids: formatGtidSet(unsound.suspects), ...began },
     'crash recovery may have rolled back committed transactions',
   );
-  await found.onUnsound(unsound);
+  await found.onUnsound(unsound.why, unsound.suspects);
 }

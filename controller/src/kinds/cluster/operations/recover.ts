@@ -27,7 +27,12 @@ export const recover: Operation<RequestOf<'recover'>> = {
   // Without a majority, an operation that is already running would never end.
   conflictsWith: () => false,
   validate: ({ member }, input) => commonRefusal(member, input) ?? refusal(member, input),
-  start: (_request, input) => ({ message: 'Stopping all members.', epoch: lastEpoch(input) }),
+  start: ({ member }, input) => ({
+    message: 'Stopping all members.',
+    epoch: lastEpoch(input),
+    // Only a loss that the status could already describe is accepted.
+    ...(input.view.members.get(member)?.lostXa?.folder !== undefined && { acceptedAt: input.now }),
+  }),
   // quorumLossPolicy starts recoveries that have no annotation, so isStillRequested() decides.
   poll: (record, _request, input) => poll(record, input),
 };
