@@ -12,8 +12,12 @@ import {
 import { API_GROUP } from '@radondb/api/v1';
 import type { Resource } from './kube-object.ts';
 
+function namespaced(group: string, plural: string, kind: string): Resource {
+  return { group, version: 'v1', plural, kind, namespaced: true };
+}
+
 function core(plural: string, kind: string): Resource {
-  return { group: '', version: 'v1', plural, kind, namespaced: true };
+  return namespaced('', plural, kind);
 }
 
 export const PODS = core('pods', 'Pod');
@@ -29,76 +33,34 @@ export const PERSISTENT_VOLUMES: Resource = {
   namespaced: false,
 };
 
-export const STATEFUL_SETS: Resource = {
-  group: 'apps',
-  version: 'v1',
-  plural: 'statefulsets',
-  kind: 'StatefulSet',
-  namespaced: true,
-};
+export const STATEFUL_SETS = namespaced('apps', 'statefulsets', 'StatefulSet');
 
 /** Never watched, because the controller's role of an earlier release does not allow it. */
-export const DEPLOYMENTS: Resource = { ...core('deployments', 'Deployment'), group: 'apps' };
+export const DEPLOYMENTS = namespaced('apps', 'deployments', 'Deployment');
 
-export const JOBS: Resource = { ...core('jobs', 'Job'), group: 'batch' };
+export const JOBS = namespaced('batch', 'jobs', 'Job');
 
 /** Its CRD may not be installed, so it is never watched. */
-export const VOLUME_SNAPSHOTS: Resource = {
-  ...core('volumesnapshots', 'VolumeSnapshot'),
-  group: 'snapshot.storage.k8s.io',
-};
+export const VOLUME_SNAPSHOTS = namespaced(
+  'snapshot.storage.k8s.io',
+  'volumesnapshots',
+  'VolumeSnapshot',
+);
 
-export const POD_DISRUPTION_BUDGETS: Resource = {
-  group: 'policy',
-  version: 'v1',
-  plural: 'poddisruptionbudgets',
-  kind: 'PodDisruptionBudget',
-  namespaced: true,
-};
-
-export const NETWORK_POLICIES: Resource = {
-  group: 'networking.k8s.io',
-  version: 'v1',
-  plural: 'networkpolicies',
-  kind: 'NetworkPolicy',
-  namespaced: true,
-};
-
-export const ROLES: Resource = {
-  group: 'rbac.authorization.k8s.io',
-  version: 'v1',
-  plural: 'roles',
-  kind: 'Role',
-  namespaced: true,
-};
-
-export const ROLE_BINDINGS: Resource = {
-  group: 'rbac.authorization.k8s.io',
-  version: 'v1',
-  plural: 'rolebindings',
-  kind: 'RoleBinding',
-  namespaced: true,
-};
-
-export const LEASES: Resource = {
-  group: 'coordination.k8s.io',
-  version: 'v1',
-  plural: 'leases',
-  kind: 'Lease',
-  namespaced: true,
-};
-
-export const EVENTS: Resource = {
-  group: 'events.k8s.io',
-  version: 'v1',
-  plural: 'events',
-  kind: 'Event',
-  namespaced: true,
-};
+export const POD_DISRUPTION_BUDGETS = namespaced(
+  'policy',
+  'poddisruptionbudgets',
+  'PodDisruptionBudget',
+);
+export const NETWORK_POLICIES = namespaced('networking.k8s.io', 'networkpolicies', 'NetworkPolicy');
+export const ROLES = namespaced('rbac.authorization.k8s.io', 'roles', 'Role');
+export const ROLE_BINDINGS = namespaced('rbac.authorization.k8s.io', 'rolebindings', 'RoleBinding');
+export const LEASES = namespaced('coordination.k8s.io', 'leases', 'Lease');
+export const EVENTS = namespaced('events.k8s.io', 'events', 'Event');
 
 /** The resource of one of our own kinds. */
 export function resourceOf({ kind, plural }: KindDescription): Resource {
-  return { group: API_GROUP, version: 'v1', plural, kind, namespaced: true };
+  return namespaced(API_GROUP, plural, kind);
 }
 
 export const MYSQL_CLUSTERS = resourceOf(MYSQL_CLUSTER);
