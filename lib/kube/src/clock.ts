@@ -1,5 +1,6 @@
 /** Monotonic clocks, which are not affected by changes to the system time. */
 import { uptime } from 'node:os';
+import { MAX_TIMER_MS } from '@radondb/runtime';
 
 export interface Clock {
   /** Milliseconds since an arbitrary origin. The value never decreases. */
@@ -8,13 +9,10 @@ export interface Clock {
   setTimer(delayMs: number, callback: () => void): () => void;
 }
 
-/** The longest delay that Node's timers take. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
-
 export const systemClock: Clock = {
   now: () => performance.now(),
   setTimer(delayMs, callback) {
-    const timer = setTimeout(callback, Math.min(Math.max(0, delayMs), LONGEST_TIMER_MS));
+    const timer = setTimeout(callback, Math.min(Math.max(0, delayMs), MAX_TIMER_MS));
     return () => clearTimeout(timer);
   },
 };

@@ -1,6 +1,6 @@
 /** Leader election with a Lease, so that only one process at a time runs the work. */
 
-import { anySignal, timeoutSignal } from '@radondb/runtime';
+import { aborted, anySignal, timeoutSignal } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { isAlreadyExists, isConflict, isNotFound } from '../client/api-error.ts';
 import { type Clock, leaseClock, sleep } from '../clock.ts';
@@ -213,7 +213,7 @@ class Election {
       () => 'ended' as const,
       () => 'ended' as const,
     );
-    await Promise.race([ended, lost(term)]);
+    await Promise.race([ended, aborted(term.signal)]);
     if (term.signal.aborted) await this.#waitForWork(ended);
     stopRenewing.abort();
     await renewing;
@@ -288,11 +288,4 @@ class Election {
       this.#options.logger.warn({ err: error }, 'cannot release the lease');
     }
   }
-}
-
-function lost(term: Term): Promise<'lost'> {
-  return new Promise((resolve) => {
-    if (term.signal.aborted) return resolve('lost');
-    term.signal.addEventListener('abort', () => resolve('lost'), { once: true });
-  });
 }

@@ -4,6 +4,7 @@
  * resourceVersion or lists again. A round is one list or one watch.
  */
 
+import { once } from 'node:events';
 import type { Backoff } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { ApiError, isForbidden, isGone, WatchSilentError } from '../client/api-error.ts';
@@ -71,8 +72,7 @@ export class Reflector<T> implements Source<T> {
   readonly #random: () => number;
   readonly #store: ObjectStore<T>;
   readonly #handlers = new Set<(event: StoreEvent<T>) => void>();
-  readonly #waitingForSync = new Set<() => void>();
-  #hasSynced = false;
+  readonly #synced = new AbortController();
   #isForbidden = false;
   #resourceVersion = '';
   #progress = 0;
@@ -93,7 +93,7 @@ export class Reflector<T> implements Source<T> {
   }
 
   get hasSynced(): boolean {
-    return this.#hasSynced;
+    return this.#synced.signal.aborted;
   }
 
   /** Whether the last round failed for a missing permission. */
@@ -106,21 +106,9 @@ export class Reflector<T> implements Source<T> {
     return this.#clock.now() - this.#lastProgressAt;
   }
 
-  whenSynced(signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return Promise.reject(signal.reason);
-    if (this.#hasSynced) return Promise.resolve();
-    return new Promise((resolve, reject) => {
-      const synced = (): void => {
-        signal.removeEventListener('abort', aborted);
-        resolve();
-      };
-      const aborted = (): void => {
-        this.#waitingForSync.delete(synced);
-        reject(signal.reason);
-      };
-      signal.addEventListener('abort', aborted, { once: true });
-      this.#waitingForSync.add(synced);
-    });
+  async whenSynced(signal: AbortSignal): Promise<void> {
+    if (!this.hasSynced) await once(this.#synced.signal, 'abort', { signal }).catch(() => {});
+    signal.throwIfAborted();
   }
 
   onEvent(handler: (event: StoreEvent<T>) => void): () => void {
@@ -230,10 +218,8 @@ export class Reflector<T> implements Source<T> {
     this.#resourceVersion = resourceVersion;
     this.#recordProgress();
     const events = this.#store.replaceAll(entries);
-    this.#hasSynced = true;
+    this.#synced.abort();
     this.#emit(events);
-    for (const synced of this.#waitingForSync) synced();
-    this.#waitingForSync.clear();
   }
 
   async #watch(signal: AbortSignal): Promise<RoundEnd> {

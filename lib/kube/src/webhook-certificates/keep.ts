@@ -1,5 +1,4 @@
-import { setTimeout } from 'node:timers/promises';
-import type { Logger } from '@radondb/runtime';
+import { backoffMs, type Logger, pause } from '@radondb/runtime';
 import { type RotationOptions, rotateCertificates } from './rotate.ts';
 
 export interface KeepOptions extends Omit<RotationOptions, 'onStep'> {
@@ -9,8 +8,7 @@ export interface KeepOptions extends Omit<RotationOptions, 'onStep'> {
 }
 
 const CHECK_MS = 60_000;
-const FIRST_RETRY_MS = 1_000;
-const LONGEST_RETRY_MS = 60_000;
+const BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 
 /**
  * Issues and rotates the webhook's certificates until the signal aborts. Only the leader needs to
@@ -18,7 +16,7 @@ const LONGEST_RETRY_MS = 60_000;
  */
 export async function keepCertificates(options: KeepOptions): Promise<void> {
   const { log, now, signal, checkMs = CHECK_MS } = options;
-  let retryMs = FIRST_RETRY_MS;
+  let failures = 0;
   while (!signal.aborted) {
     let waitMs: number;
     try {
@@ -29,14 +27,13 @@ export async function keepCertificates(options: KeepOptions): Promise<void> {
         },
       });
       waitMs = Math.min(Math.max(untilMs - now(), 0), checkMs);
-      retryMs = FIRST_RETRY_MS;
+      failures = 0;
     } catch (error) {
       if (signal.aborted) return;
       log.warn({ err: error }, 'cannot issue or renew the webhook certificates; retrying');
-      waitMs = retryMs;
-      retryMs = Math.min(retryMs * 2, LONGEST_RETRY_MS);
+      failures += 1;
+      waitMs = backoffMs(BACKOFF, failures);
     }
-    // The loop condition handles an abort.
-    await setTimeout(waitMs, undefined, { signal }).catch(() => undefined);
+    await pause(waitMs, signal);
   }
 }
