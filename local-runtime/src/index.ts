@@ -23,6 +23,6 @@ export { lastLines } from './kubelet/agent-log.ts';
 export { type LogLine, parseLogLine } from './kubelet/plain-log-line.ts';
 export { endAll, waitForEnd } from './processes/end-processes.ts';
 export { endOrphans, findOrphans } from './processes/orphans.ts';
-export type { LocalRuntime } from './runtime.ts';
+export type { LocalRuntime, RuntimeOptions } from './runtime.ts';
 export { startRuntime } from './start-runtime.ts';
 export { findTools, type ToolProgress } from './tools.ts';

@@ -5,7 +5,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import { type KeyAndCertificate, readCertificate } from '@radondb/kube/x509';
 import { listen } from '@radondb/runtime/http';
 import { createProbeApp } from '@radondb/runtime/probes';
-import type { TlsSource } from './certificates/tls-source.ts';
+import type { TlsHolder } from './certificates/tls-source.ts';
 import { createWebhookHandler, type WebhookHandlerOptions } from './handler.ts';
 import { type Address, close } from './http/close.ts';
 import { guardConnections } from './http/connection-guard.ts';
@@ -39,7 +39,7 @@ export const DEFAULT_SERVER_LIMITS: ServerLimits = Object.freeze({
 });
 
 export interface WebhookOptions extends Omit<WebhookHandlerOptions, 'metrics'> {
-  readonly tls: TlsSource;
+  readonly tls: TlsHolder;
   readonly listen: Address;
   /** Plain HTTP with `/healthz`, `/readyz` and `/metrics`. Absent: none. */
   readonly health?: Address;

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clientCnf, type Login, PERSONAL_LIFETIME_MS } from '@radondb/api';
-import { findMysqld, findOnPath, ToolMissingError } from '@radondb/binaries';
+import { type CommandSpec, findMysqld, findOnPath, ToolMissingError } from '@radondb/binaries';
 import { MachineError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
@@ -48,7 +48,7 @@ export function mysqlCommand(context: Context): Command {
 }
 
 /** The one beside mysqld, or one on PATH: whoever only speaks with servers elsewhere has no mysqld. */
-async function findClient({ env }: Context): Promise<ClientCommand | null> {
+async function findClient({ env }: Context): Promise<CommandSpec | null> {
   try {
     const { mysql } = await findMysqld({ env, fetch: 'never' });
     if (mysql !== null) return mysql;
@@ -57,11 +57,6 @@ async function findClient({ env }: Context): Promise<ClientCommand | null> {
   }
   const [file] = await findOnPath('mysql', env);
   return file === undefined ? null : { file, args: [] };
-}
-
-interface ClientCommand {
-  readonly file: string;
-  readonly args: readonly string[];
 }
 
 /** Runs the client in this terminal. The password stands in a file that only we can read, and for as long as it runs. */

@@ -1,8 +1,8 @@
-import type { Manifest, MysqlCluster } from '@radondb/api';
 import {
   type ClusterView,
   type DataFolderLayout,
   type LocalRuntime,
+  type RuntimeOptions,
   reasonsNotReady,
   startRuntime,
 } from '@radondb/local-runtime';
@@ -20,23 +20,16 @@ import { onStopSignals } from './stop-signals.ts';
 /** The live table is a second's work for a person's eye. */
 const SHOW_EVERY_MS = 250;
 
-export interface RunOptions {
+export interface RunOptions
+  extends Pick<RuntimeOptions, 'clusters' | 'accountObjects' | 'onlyIfEmpty' | 'command' | 'kube'> {
   readonly layout: DataFolderLayout;
-  readonly clusters: readonly MysqlCluster[];
-  readonly accountObjects: Manifest['accountObjects'];
-  /** Whether stored clusters take the place of `clusters`. */
-  readonly onlyIfEmpty: boolean;
-  /** How this process was started, for those who find the data folder held. */
-  readonly command: string;
-  /** Whether a real etcd and kube-apiserver are used. */
-  readonly kube: boolean;
   readonly timeoutMs: number;
   readonly reporter: Reporter;
 }
 
 /** Runs the local runtime in this process until it is stopped, and returns the exit code. */
 export async function runForeground(context: Context, options: RunOptions): Promise<number> {
-  const { reporter, layout, clusters } = options;
+  const { reporter, layout, timeoutMs, ...declared } = options;
   const abort = new AbortController();
   const { promise: stopped, resolve: stop } = Promise.withResolvers<void>();
   let runtime: LocalRuntime | null = null;
@@ -67,22 +60,18 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     const errors = await mysqldErrors(layout, views);
     if (isReady || abort.signal.aborted) return;
     const reasons = [...failures.told(), ...views.flatMap(reasonsNotReady), ...errors];
-    if (views.length < (runtime?.awaited ?? clusters).length)
+    if (views.length < (runtime?.awaited ?? declared.clusters).length)
       reasons.push(
         `the controller has not created all resources yet: see ${layout.controlPlaneLog}`,
       );
-    reporter.note(`Not Ready after ${options.timeoutMs / 1_000} s:\n  ${reasons.join('\n  ')}`);
+    reporter.note(`Not Ready after ${timeoutMs / 1_000} s:\n  ${reasons.join('\n  ')}`);
   };
-  const late = setTimeout(() => void sayLate(), options.timeoutMs);
+  const late = setTimeout(() => void sayLate(), timeoutMs);
   try {
     runtime = await startRuntime({
+      ...declared,
       dataFolder: layout.root,
-      clusters,
-      accountObjects: options.accountObjects,
-      onlyIfEmpty: options.onlyIfEmpty,
       env: context.env,
-      command: options.command,
-      kube: options.kube,
       signal: abort.signal,
       onProgress: (progress) => reporter.progress(progressText(progress)),
       onChange: show.call,

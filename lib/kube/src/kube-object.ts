@@ -39,16 +39,8 @@ export interface KubeObject {
 export interface ObjectToWrite {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace?: string;
-    readonly uid?: string;
-    readonly resourceVersion?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Record<string, string>>;
-    readonly ownerReferences?: readonly OwnerReference[];
-    readonly finalizers?: readonly string[];
-  };
+  readonly metadata: ObjectName &
+    Partial<Omit<ObjectMeta, 'generation' | 'creationTimestamp' | 'deletionTimestamp'>>;
   readonly [field: string]: unknown;
 }
 

@@ -26,10 +26,16 @@ export const CONTROLLER_TIMES: ControllerTimes = Object.freeze({
   resyncMs: 600_000,
 });
 
+/** How a reconcile ended, for the metrics and for the queue. */
+interface Reconciled {
+  readonly result: 'success' | 'requeue_after' | 'conflict' | 'error' | 'aborted';
+  readonly work: WorkResult;
+}
+
 export interface ControllerObserver {
   onReconcile(reconcile: {
     readonly controller: string;
-    readonly result: 'success' | 'requeue_after' | 'conflict' | 'error' | 'aborted';
+    readonly result: Reconciled['result'];
     readonly seconds: number;
     readonly waitedSeconds: number;
   }): void;
@@ -183,10 +189,7 @@ class Controller implements RunningController {
     return work;
   }
 
-  async #reconcile(taken: TakenKey): Promise<{
-    readonly result: 'success' | 'requeue_after' | 'conflict' | 'error' | 'aborted';
-    readonly work: WorkResult;
-  }> {
+  async #reconcile(taken: TakenKey): Promise<Reconciled> {
     const { name, reconcile } = this.#options;
     const { key, failures } = taken;
     const logger = this.#options.logger.child({
@@ -216,10 +219,7 @@ class Controller implements RunningController {
   }
 }
 
-function succeeded(
-  result: ReconcileResult,
-  logger: Logger,
-): { readonly result: 'success' | 'requeue_after'; readonly work: WorkResult } {
+function succeeded(result: ReconcileResult, logger: Logger): Reconciled {
   const { outcome, requeueAfterMs } = result;
   logger.debug({ outcome, requeueAfterMs }, 'reconciled');
   return requeueAfterMs === undefined
@@ -227,11 +227,7 @@ function succeeded(
     : { result: 'requeue_after', work: { kind: 'done', requeueAfterMs } };
 }
 
-function failedWith(
-  error: unknown,
-  logger: Logger,
-  failures: number,
-): { readonly result: 'conflict' | 'error'; readonly work: WorkResult } {
+function failedWith(error: unknown, logger: Logger, failures: number): Reconciled {
   const seconds = error instanceof ApiError ? error.details.retryAfterSeconds : undefined;
   const work = {
     kind: 'failed',

@@ -1,6 +1,5 @@
 export * from './backoff.ts';
 export * from './errors.ts';
-export * from './event-log.ts';
 export * from './every-one.ts';
 export * from './name-list.ts';
 export * from './ports.ts';

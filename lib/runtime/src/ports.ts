@@ -1,8 +1,14 @@
-/** Fields first, then a constant message: pino's order. */
-export interface Logger {
+/**
+ * Fields first, then a constant message: pino's order. Fields never hold a secret, a packet or a
+ * query.
+ */
+export interface EventLog {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
+}
+
+export interface Logger extends EventLog {
   error(fields: object, message: string): void;
 }
 

@@ -36,7 +36,7 @@ export interface LocalApiOptions {
   readonly port?: number;
   /** The first three octets of every cluster IP: `127.x.y`. */
   readonly serviceNetwork: string;
-  /** Folder with our manifests. */
+  /** Folder with our manifests: `crds/` and `base/`. */
   readonly manifests: string;
   readonly logger: Logger;
   /** Cancels the startup. It also stops the built-in API server. */

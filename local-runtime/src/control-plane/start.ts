@@ -5,7 +5,6 @@ import { createSources, runControllers } from '@radondb/controller';
 import { createRuntimeMetrics } from '@radondb/kube';
 import { LOOPBACK } from '@radondb/runtime/command';
 import { startWebhook, TlsHolder } from '@radondb/webhook';
-import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
 import { readIdentity } from '../data-folder/identity.ts';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';
@@ -13,23 +12,20 @@ import { openPki } from '../pki/pki.ts';
 import { AGENT_IMAGE } from './agent-image.ts';
 import { clientOf } from './connection.ts';
 import { installAdmission, installDefinitions } from './definitions.ts';
-import { type LocalApi, OPERATOR_NAMESPACE, startKubeApi, startOwnApi } from './local-api.ts';
+import {
+  type LocalApi,
+  type LocalApiOptions,
+  OPERATOR_NAMESPACE,
+  startKubeApi,
+  startOwnApi,
+} from './local-api.ts';
 import { localEndpoint } from './local-endpoint.ts';
 
 const MYSQL_IMAGES = { '9.7': 'mysql:9.7', '8.4': 'mysql:8.4' } as const;
 
-export interface ControlPlaneOptions {
-  readonly dataDir: string;
-  /** The port of the API server. Defaults to any free port. */
-  readonly port?: number;
-  /** The first three octets of every cluster IP: `127.x.y`. */
-  readonly serviceNetwork: string;
-  /** Folder with our manifests: `crds/` and `base/`. */
-  readonly manifests: string;
+export interface ControlPlaneOptions extends LocalApiOptions {
   /** A real etcd and kube-apiserver in place of our own API. */
   readonly kube?: ControlPlanePrograms;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 export interface ControlPlane {

@@ -1,9 +1,3 @@
-/** A program with all its arguments. */
-export interface AgentCommand {
-  readonly file: string;
-  readonly args: readonly string[];
-}
-
 /** The environment that an agent inherits, without npm's variables and this process's options. */
 export function agentEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const kept = Object.entries(env).filter(

@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { messageOf, pause } from '@radondb/runtime';
 import { ioBytesOfChildren } from '../processes/proc.ts';
 import { whenStalled } from '../processes/when-stalled.ts';
-import type { AgentCommand } from './agent-command.ts';
 import { lastLines, openAgentLog, rotateAgentLog } from './agent-log.ts';
 import { createBackoff } from './backoff.ts';
 import { clearFatal, EX_CONFIG, readFatal } from './fatal.ts';
 import { plainLogLine } from './plain-log-line.ts';
+import type { CommandSpec } from '@radondb/binaries';
 
 /** What is known of one agent process. */
 export type AgentState =
@@ -18,7 +18,7 @@ export type AgentState =
 
 export interface AgentSupervisorOptions {
   readonly member: string;
-  readonly command: AgentCommand;
+  readonly command: CommandSpec;
   readonly env: NodeJS.ProcessEnv;
   readonly directory: string;
   readonly logFile: string;

@@ -1,6 +1,4 @@
 /** Starts the kubelet, the Service proxy, and the controllers of StatefulSets, Jobs and claims. */
-import type { KubeClient } from '@radondb/kube';
-import type { Logger } from 'pino';
 import { runJobs } from '../job/controller.ts';
 import { runServices } from '../services/run-services.ts';
 import { runStatefulSets } from '../stateful-set/controller.ts';
@@ -8,8 +6,6 @@ import { runClaims } from './claims.ts';
 import { Kubelet, type KubeletOptions } from './kubelet.ts';
 
 export interface NodeOptions extends KubeletOptions {
-  readonly client: KubeClient;
-  readonly logger: Logger;
   /** Where the addresses of Services are written for pods. */
   readonly hostsFile?: string;
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { KubeObject, ObjectToWrite } from '@radondb/kube';
+import type { KubeObject, ObjectMeta, ObjectToWrite } from '@radondb/kube';
 
 /** The parts of a StatefulSet that this controller reads. */
 export interface StatefulSetSpec {
@@ -8,21 +8,14 @@ export interface StatefulSetSpec {
   readonly podManagementPolicy?: 'OrderedReady' | 'Parallel';
   readonly selector: { readonly matchLabels?: Readonly<Record<string, string>> };
   readonly template: {
-    readonly metadata?: {
-      readonly labels?: Readonly<Record<string, string>>;
-      readonly annotations?: Readonly<Record<string, string>>;
-    };
+    readonly metadata?: Pick<ObjectMeta, 'labels' | 'annotations'>;
     readonly spec: Readonly<Record<string, unknown>>;
   };
   readonly volumeClaimTemplates?: readonly ClaimTemplate[];
 }
 
 interface ClaimTemplate {
-  readonly metadata: {
-    readonly name: string;
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Record<string, string>>;
-  };
+  readonly metadata: Pick<ObjectMeta, 'name' | 'labels' | 'annotations'>;
   readonly spec: Readonly<Record<string, unknown>>;
 }
 

@@ -7,7 +7,7 @@ import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
 import { type KeyAndCertificate, readPair } from '@radondb/kube/x509';
 import type { Logger } from '@radondb/runtime';
 import { codeOf, messageOf } from '@radondb/runtime';
-import { TlsHolder, type TlsSource } from './tls-source.ts';
+import { TlsHolder } from './tls-source.ts';
 
 export interface MountedSecretOptions {
   readonly directory: string;
@@ -32,7 +32,7 @@ export class UnusableCertificateError extends Error {
  *
  * @throws AbortError if the signal aborts before there is a certificate
  */
-export async function openMountedSecret(options: MountedSecretOptions): Promise<TlsSource> {
+export async function openMountedSecret(options: MountedSecretOptions): Promise<TlsHolder> {
   const { directory, log } = options;
   let lastError = '';
   const tryLoad = async (isStarting = false): Promise<KeyAndCertificate | undefined> => {

@@ -1,14 +1,7 @@
 import type { KeyAndCertificate } from '@radondb/kube/x509';
 
 /** Provides the current certificate, and notifies listeners when it changes. */
-export interface TlsSource {
-  current(): KeyAndCertificate;
-  /** @returns a function that removes the listener */
-  onChange(listener: (pair: KeyAndCertificate) => void): () => void;
-}
-
-/** A `TlsSource` whose certificate is set with `replace`. */
-export class TlsHolder implements TlsSource {
+export class TlsHolder {
   readonly #listeners = new Set<(pair: KeyAndCertificate) => void>();
   #pair: KeyAndCertificate;
 
@@ -20,6 +13,7 @@ export class TlsHolder implements TlsSource {
     return this.#pair;
   }
 
+  /** @returns a function that removes the listener */
   onChange(listener: (pair: KeyAndCertificate) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

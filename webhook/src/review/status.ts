@@ -9,18 +9,9 @@ export interface ObjectAddress {
   readonly name: string;
 }
 
-/** Why one field is refused. kubectl prints `* field: message` for each. */
-export interface StatusCause {
-  readonly field: string;
-  readonly reason: FieldProblem['reason'];
-  readonly message: string;
-}
-
-export interface StatusDetails {
-  readonly name: string;
-  readonly group: string;
-  readonly kind: string;
-  readonly causes: readonly StatusCause[];
+export interface StatusDetails extends ObjectAddress {
+  /** kubectl prints `* field: message` for each. */
+  readonly causes: readonly FieldProblem[];
 }
 
 export interface Status {
@@ -68,12 +59,12 @@ function describe({ kind, group, name }: ObjectAddress): string {
   return `${group === '' ? kind : `${kind}.${group}`} ${JSON.stringify(name)}`;
 }
 
-function causeOf({ field, reason, message }: FieldProblem): StatusCause {
+function causeOf({ field, reason, message }: FieldProblem): FieldProblem {
   // Kubernetes writes an empty path as `<nil>`; a cause without a field would read ": must be …".
   return { field: clip(field === '' ? 'object' : field), reason, message: clip(message) };
 }
 
-function restOf(count: number): StatusCause {
+function restOf(count: number): FieldProblem {
   const message = `and ${count} more: fix these first`;
   return { field: 'object', reason: 'FieldValueInvalid', message };
 }

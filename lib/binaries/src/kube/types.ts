@@ -1,10 +1,10 @@
+import type { PassedOver } from '../mysqld/types.ts';
 import type { KubePartName } from './parts.ts';
 
 /** Where a Kubernetes program was found, in search order. */
 export type KubeSource = 'env' | 'assets' | 'path' | 'cache' | 'built';
 
-/** A candidate executable that was rejected. */
-export type PassedOver = { readonly path: string; readonly reason: string };
+export type { PassedOver };
 
 export type KubeProgram = {
   readonly name: KubePartName;

@@ -31,10 +31,7 @@ export interface BookedEvent {
   readonly count: number;
 }
 
-interface Series {
-  readonly name: string;
-  readonly regarding: ObjectReference;
-  readonly event: EventToRecord;
+interface Series extends BookedEvent {
   count: number;
   sentCount: number;
   sentAt: number;
