@@ -1,6 +1,6 @@
 /** How the application account of a cluster logs in, from its Secret. */
 import { credentialsSecretName, type Login } from '@radondb/api';
-import { isNotFound } from '@radondb/kube';
+import { isNotFound, secretData } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
 import { NotFoundError } from '@radondb/runtime/command';
 import { getCluster } from './clusters.ts';
@@ -28,8 +28,8 @@ export async function kubeLogin(
         `The Secret ${secretName} does not exist yet: the controller creates it with the cluster. See ${command} status ${name}${place}`,
       );
     });
-  const data = (secret['data'] ?? {}) as Readonly<Record<string, string>>;
-  const text = (key: string): string => Buffer.from(data[key] ?? '', 'base64').toString('utf8');
+  const data = secretData(secret);
+  const text = (key: string): string => data[key] ?? '';
   const [user, password] = [text('username'), text('password')];
   if (user === '' || password === '')
     throw new NotFoundError(

@@ -1,6 +1,5 @@
 /** The values that must not be in a report: those of Secrets, without what everybody may know. Pure. */
-import { recordOf } from '@radondb/api';
-import type { KubeObject } from '@radondb/kube';
+import { type KubeObject, secretData } from '@radondb/kube';
 
 /** Certificates, and how to reach something: they are in other objects too, and a report without them tells nothing. */
 const PUBLIC_KEY =
@@ -8,8 +7,8 @@ const PUBLIC_KEY =
 
 export function secretValues(secrets: readonly KubeObject[]): readonly string[] {
   return secrets.flatMap((secret) =>
-    Object.entries(recordOf(secret['data']))
+    Object.entries(secretData(secret))
       .filter(([key]) => !PUBLIC_KEY.test(key))
-      .map(([, value]) => Buffer.from(String(value), 'base64').toString('utf8')),
+      .map(([, value]) => value),
   );
 }

@@ -1,5 +1,7 @@
 /** Kubernetes objects as plain JSON, so that unknown fields survive a round trip. */
 
+import { recordOf } from '@radondb/api';
+
 export interface OwnerReference {
   readonly apiVersion: string;
   readonly kind: string;
@@ -87,4 +89,14 @@ export function onlyVersion({ apiVersion, kind, metadata }: KubeObject): KubeObj
     kind,
     metadata: { name, uid, resourceVersion, ...(namespace === undefined ? {} : { namespace }) },
   };
+}
+
+/** The decoded `data` of a Secret. It is empty if there is no Secret. */
+export function secretData(secret: KubeObject | undefined): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(recordOf(secret?.['data'])).map(([key, text]) => [
+      key,
+      Buffer.from(String(text), 'base64').toString(),
+    ]),
+  );
 }

@@ -3,7 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TlsMaterial } from '@radondb/agent-client';
 import { clientBundle, clientCnf, proxyTlsFiles, TLS_FILES } from '@radondb/api';
-import type { KubeObject } from '@radondb/kube';
+import { type KubeObject, secretData } from '@radondb/kube';
 import { LOOPBACK } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import type { ClusterLayout } from '../data-folder/layout.ts';
@@ -29,32 +29,25 @@ export function readClusterSecrets(secrets: {
   readonly authority: KubeObject | undefined;
   readonly tls: KubeObject | undefined;
 }): ClusterSecrets | null {
-  const credentials = texts(secrets.credentials);
-  const authority = texts(secrets.authority);
+  const credentials = secretData(secrets.credentials);
+  const authority = secretData(secrets.authority);
   const { username: user, password, database } = credentials;
   const { 'operator.crt': certPem, 'operator.key': keyPem } = authority;
-  const caPem = texts(secrets.tls)[TLS_FILES.ca];
-  const all = [user, password, certPem, keyPem, caPem];
-  if (all.some((it) => it === undefined)) return null;
-  const proxy = proxyTlsFiles(authority, texts(secrets.tls));
+  const caPem = secretData(secrets.tls)[TLS_FILES.ca];
+  if (user === undefined || password === undefined) return null;
+  if (certPem === undefined || keyPem === undefined || caPem === undefined) return null;
+  const proxy = proxyTlsFiles(authority, secretData(secrets.tls));
   return {
-    application: { user: user ?? '', password: password ?? '', database: database || null },
-    caPem: caPem ?? '',
-    mysqlCaPem: clientBundle((secret, key) => texts(secrets[secret])[key]) ?? '',
-    operator: { certPem: certPem ?? '', keyPem: keyPem ?? '' },
+    application: { user, password, database: database || null },
+    caPem,
+    mysqlCaPem: clientBundle((secret, key) => secretData(secrets[secret])[key]) ?? '',
+    operator: { certPem, keyPem },
     proxy: proxy && {
       ca: Buffer.from(proxy[TLS_FILES.mysqlCa]),
       cert: Buffer.from(proxy[TLS_FILES.serverCertificate]),
       key: Buffer.from(proxy[TLS_FILES.serverKey]),
     },
   };
-}
-
-function texts(secret: KubeObject | undefined): Readonly<Record<string, string | undefined>> {
-  const data = (secret?.['data'] ?? {}) as Readonly<Record<string, string>>;
-  return Object.fromEntries(
-    Object.entries(data).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]),
-  );
 }
 
 /**

@@ -1,9 +1,16 @@
 /** Writes the Secrets that two sites must agree on: the link's keys and the application account. */
 import { randomBytes, X509Certificate } from 'node:crypto';
-import { credentialsSecretName, FORMER_KEYS_FILE, LINK_FILES, recordOf } from '@radondb/api';
+import { credentialsSecretName, FORMER_KEYS_FILE, LINK_FILES } from '@radondb/api';
 import { NEXT_PASSWORD } from '@radondb/api/v1';
 import { credentialsSecret, newPassword } from '@radondb/controller';
-import { type CallOptions, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
+import {
+  type CallOptions,
+  isNotFound,
+  type KubeClient,
+  type ObjectToWrite,
+  secretData,
+  unless,
+} from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
 import { issueAuthority, issueLeaf } from '@radondb/kube/x509';
 
@@ -101,18 +108,7 @@ function linkSecret({ namespace, secretName: name }: PairedSite, texts: Texts): 
 }
 
 async function read({ client, call, namespace }: PairedSite, name: string): Promise<Texts | null> {
-  try {
-    const secret = await client.get(SECRETS, { namespace, name }, call);
-    return Object.fromEntries(
-      Object.entries(recordOf(secret['data'])).map(([key, value]) => [
-        key,
-        Buffer.from(String(value), 'base64').toString(),
-      ]),
-    );
-  } catch (error) {
-    if (isNotFound(error)) return null;
-    throw error;
-  }
+  return await client.get(SECRETS, { namespace, name }, call).then(secretData, unless(isNotFound));
 }
 
 /** Other keys of an existing Secret are kept. */

@@ -2,7 +2,7 @@
 
 import type { MemberTarget, OperatorIdentity } from '@radondb/agent-client';
 import { authoritySecretName, recordOf, tlsSecretName } from '@radondb/api';
-import type { KubeObject } from '../kube-object.ts';
+import { type KubeObject, secretData } from '../kube-object.ts';
 
 /** Decoded data of a Secret; empty when there is none. */
 export type SecretTexts = Readonly<Record<string, string>>;
@@ -24,14 +24,7 @@ export function secretTexts(
 ): SecretTexts | null {
   const secret = observation.objects.get(objectKey('Secret', name));
   if (secret === undefined) return null;
-  return decoded.getOrInsertComputed(secret, () =>
-    Object.fromEntries(
-      Object.entries(recordOf(secret['data'])).map(([key, text]) => [
-        key,
-        Buffer.from(String(text), 'base64').toString('utf8'),
-      ]),
-    ),
-  );
+  return decoded.getOrInsertComputed(secret, secretData);
 }
 
 /** A reconcile reads each Secret a dozen times. Caching is safe because objects are immutable. */
