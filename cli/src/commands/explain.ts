@@ -10,8 +10,7 @@ import { explainKubeError } from '../kube/explain-error.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { wholeNumber } from '../option-values.ts';
-import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
-import { toYaml } from '../yaml-documents.ts';
+import { formatted, outputOption, type StatusFormat } from '../output/status-format.ts';
 
 interface Options extends KubeOptions {
   readonly last: number;
@@ -24,7 +23,7 @@ export function explainCommand(context: Context): Command {
       .description('Show the steps and timing of recent failovers, switchovers and operations')
       .argument('<name>', 'name of the cluster')
       .option('--last <count>', 'number of entries to show, newest first', wholeNumber(1, 99), 3)
-      .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table'),
+      .addOption(outputOption()),
   ).action(async (name: string, options: Options) => {
     await withAccess(context, options, (access) => explain(context, access, name, options));
   });
@@ -44,7 +43,12 @@ async function explain(
     oomKills = [],
   } = cluster.status ?? {};
   const failovers = output === 'table' ? latestOfEachOutage(epochs) : epochs;
-  terminal.out(render(failovers.slice(0, last), name, output, terminal));
+  const shown = failovers.slice(0, last);
+  const table = (): readonly string[] =>
+    shown.length === 0
+      ? [`${name}: no change of primary has been reported yet`]
+      : shown.flatMap((it, index) => ['', ...timelineLines(it, terminal, index === 0)]).slice(1);
+  terminal.out(formatted(output, shown, table));
   if (output !== 'table') return;
   const gaps = interruptions
     .slice(0, last)
@@ -60,26 +64,9 @@ async function explain(
   if (kills.length > 0) terminal.out(`\n${kills.join('\n')}\n`);
   const { lastMomentsLines } = await import('../explain/last-moments.ts');
   const lines = await lastMomentsLines(access, cluster, last).catch((error: unknown) =>
-    failovers.slice(0, last).some(({ kind }) => kind === 'failover')
+    shown.some(({ kind }) => kind === 'failover')
       ? ['', `Cannot show what ran before the failover: ${messageOf(explainKubeError(error))}`]
       : [],
   );
   terminal.out(lines.map((it) => `${it}\n`).join(''));
-}
-
-function render(
-  failovers: Parameters<typeof timelineLines>[0][],
-  name: string,
-  format: StatusFormat,
-  terminal: Context['terminal'],
-): string {
-  switch (format) {
-    case 'json':
-      return `${JSON.stringify(failovers, null, 2)}\n`;
-    case 'yaml':
-      return toYaml(failovers);
-    case 'table':
-      if (failovers.length === 0) return `${name}: no change of primary has been reported yet\n`;
-      return `${failovers.map((it, index) => timelineLines(it, terminal, index === 0).join('\n')).join('\n\n')}\n`;
-  }
 }

@@ -7,12 +7,11 @@ import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import type { KubeOptions } from '../kube/kube-options.ts';
 import { createScreen } from '../output/screen.ts';
-import { objectOf, type StatusFormat } from '../output/status-format.ts';
+import { formatted, objectOf, type StatusFormat } from '../output/status-format.ts';
 import { kubeClusterLines } from '../status/kube-cluster-lines.ts';
 import { lookAround, NOTHING_AROUND } from '../status/surroundings.ts';
 import { whyNotReady } from '../status/why-not-ready.ts';
 import type { Terminal } from '../terminal.ts';
-import { toYaml } from '../yaml-documents.ts';
 
 const WATCH_EVERY_MS = 1_000;
 
@@ -30,39 +29,37 @@ export async function kubeStatus(
   const { terminal } = context;
   const { connectKube } = await import('../kube/connect.ts');
   using access = await connectKube(context, options);
-  const screen = createScreen(terminal);
-  let last = '';
-  for (;;) {
+  const { output: format } = options;
+  const read = async (): Promise<string> => {
     const clusters =
       name === undefined
         ? await listClusters(access, options.allNamespaces === true ? null : access.namespace)
         : [await getCluster(access, name)];
-    const text = await render(access, clusters, { terminal, format: options.output });
-    if (options.watch === true && terminal.isTty && options.output === 'table')
-      screen.show(text.trimEnd().split('\n'));
-    else if (text !== last) terminal.out(text);
-    last = text;
-    if (options.watch !== true) return;
-    await sleep(WATCH_EVERY_MS);
-  }
+    const blocks =
+      format === 'table'
+        ? await Promise.all(clusters.map((it) => blockOf(access, it, terminal)))
+        : [];
+    const none = `No MysqlCluster in namespace ${access.namespace}: use status -A to list all namespaces, or create one with kubectl apply -f (see manifests/samples)`;
+    return formatted(format, objectOf(clusters), () => [blocks.join('\n\n') || none]);
+  };
+  if (options.watch === true) await watchStatus(terminal, format, read);
+  else terminal.out(await read());
 }
 
-async function render(
-  access: KubeAccess,
-  clusters: readonly MysqlCluster[],
-  { terminal, format }: { readonly terminal: Terminal; readonly format: StatusFormat },
-): Promise<string> {
-  switch (format) {
-    case 'json':
-      return `${JSON.stringify(objectOf(clusters), null, 2)}\n`;
-    case 'yaml':
-      return toYaml(objectOf(clusters));
-    case 'table': {
-      if (clusters.length === 0)
-        return `No MysqlCluster in namespace ${access.namespace}: use status -A to list all namespaces, or create one with kubectl apply -f (see manifests/samples)\n`;
-      const blocks = await Promise.all(clusters.map((it) => blockOf(access, it, terminal)));
-      return `${blocks.join('\n\n')}\n`;
-    }
+/** Redraws a table on a terminal. Any other output is printed again whenever it changes. */
+export async function watchStatus(
+  terminal: Terminal,
+  format: StatusFormat,
+  read: () => Promise<string>,
+): Promise<never> {
+  const screen = createScreen(terminal);
+  let last = '';
+  for (;;) {
+    const text = await read();
+    if (terminal.isTty && format === 'table') screen.show(text.trimEnd().split('\n'));
+    else if (text !== last) terminal.out(text);
+    last = text;
+    await sleep(WATCH_EVERY_MS);
   }
 }
 

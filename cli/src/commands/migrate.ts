@@ -7,8 +7,7 @@ import { withAccess } from '../kube/with-access.ts';
 import { cancelCutOver, cutOver, readStatus, verifyRows } from '../migrate/actions.ts';
 import { type CheckOptions, runCheck } from '../migrate/check.ts';
 import { migrationLines } from '../output/migration-lines.ts';
-import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
-import { toYaml } from '../yaml-documents.ts';
+import { type StatusFormat, formatted, outputOption } from '../output/status-format.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -57,26 +56,22 @@ function checkCommand(context: Context): Command {
     .option('--include-schemas <names...>', 'as spec.bootstrap.migrate.schemas.include')
     .option('--exclude-schemas <names...>', 'as spec.bootstrap.migrate.schemas.exclude')
     .option('--rename-radondb-to <name>', 'as spec.bootstrap.migrate.schemas.renameRadondbTo')
-    .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table')
+    .addOption(outputOption())
     .action((options: CheckOptions) => runCheck(context, options));
 }
 
 function statusCommand(context: Context): Command {
   return onCluster('status', 'Show the progress, the lag and the verification', 7 * DAY_MS)
     .option('--wait', 'first wait until the cluster can cut over, and show the progress')
-    .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table')
+    .addOption(outputOption())
     .action(async (name: string, options: Waiting & { wait?: boolean; output: StatusFormat }) => {
       const { terminal } = context;
       const { status, warnings } = await withAccess(context, options, (access) => {
         const call = { access, terminal, name, waitMs: options.timeout };
         return readStatus(call, options.wait === true);
       });
-      const text = {
-        table: () => `${[...migrationLines(name, status), ...warnings].join('\n')}\n`,
-        json: () => `${JSON.stringify(status, null, 2)}\n`,
-        yaml: () => toYaml(status),
-      };
-      terminal.out(text[options.output]());
+      const table = (): readonly string[] => [...migrationLines(name, status), ...warnings];
+      terminal.out(formatted(options.output, status, table));
     });
 }
 

@@ -6,7 +6,7 @@ import { UsageError } from '../exit-codes.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { siteLines } from '../output/site-lines.ts';
-import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
+import { formatted, outputOption, type StatusFormat } from '../output/status-format.ts';
 import type { PairOptions } from '../sites/pair.ts';
 import {
   getSite,
@@ -17,7 +17,6 @@ import {
 } from '../sites/peer.ts';
 import { discardSite, promoteSite } from '../sites/promote.ts';
 import { switchSites } from '../sites/switch.ts';
-import { toYaml } from '../yaml-documents.ts';
 
 export function siteCommand(context: Context): Command {
   return new Command('site')
@@ -79,16 +78,12 @@ function withAnnotation(text: string, before: object | undefined): object {
 
 function statusCommand(context: Context): Command {
   return subcommand('status', 'Show the roles of both sites, the link and the lag')
-    .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table')
+    .addOption(outputOption())
     .action(async (name: string, options: KubeOptions & { readonly output: StatusFormat }) => {
       const { cluster } = await withAccess(context, options, (access) => getSite(access, name));
       const status = cluster.status?.sites ?? {};
-      const text = {
-        table: () => `${siteLines(cluster, context.terminal).join('\n')}\n`,
-        json: () => `${JSON.stringify(status, null, 2)}\n`,
-        yaml: () => toYaml(status),
-      };
-      context.terminal.out(text[options.output]());
+      const { terminal } = context;
+      terminal.out(formatted(options.output, status, () => siteLines(cluster, terminal)));
     });
 }
 

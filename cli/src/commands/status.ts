@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isTrue, type MysqlCluster } from '@radondb/api';
 import {
   type ClusterView,
@@ -18,20 +17,16 @@ import { isKube, withKubeOptions } from '../kube/kube-options.ts';
 import { withLocalCommands } from '../local-commands.ts';
 import { requireCluster } from '../login.ts';
 import { clusterLines } from '../output/cluster-table.ts';
-import { createScreen } from '../output/screen.ts';
-import { objectOf, parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
+import { formatted, objectOf, outputOption, type StatusFormat } from '../output/status-format.ts';
 import { upCommandFor } from '../require-runtime.ts';
-import { toYaml } from '../yaml-documents.ts';
-import { type KubeStatusOptions, kubeStatus } from './kube-status.ts';
-
-const WATCH_EVERY_MS = 1_000;
+import { type KubeStatusOptions, kubeStatus, watchStatus } from './kube-status.ts';
 
 export function statusCommand(context: Context): Command {
   return withKubeOptions(
     new Command('status')
       .description('Show clusters, their members, and any problems with suggested actions')
       .argument('[name]', 'limit to one cluster')
-      .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table')
+      .addOption(outputOption())
       .option('-w, --watch', 'keep the display updated')
       .option('-A, --all-namespaces', 'list clusters in all namespaces (Kubernetes only)'),
   ).action(async (name: string | undefined, options: KubeStatusOptions) => {
@@ -80,20 +75,11 @@ async function watch(
   name: string | undefined,
   format: StatusFormat,
 ): Promise<void> {
-  const { terminal } = context;
-  const screen = createScreen(terminal);
-  let last = '';
-  for (;;) {
+  await watchStatus(context.terminal, format, async () => {
     const views = await runningViews(layout, name);
-    const text =
-      views === null
-        ? `Nothing is running on ${layout.root}\n`
-        : render(views, format, context, layout);
-    if (terminal.isTty && format === 'table') screen.show(text.trimEnd().split('\n'));
-    else if (text !== last) terminal.out(text);
-    last = text;
-    await sleep(WATCH_EVERY_MS);
-  }
+    if (views === null) return `Nothing is running on ${layout.root}\n`;
+    return render(views, format, context, layout);
+  });
 }
 
 /** Returns null if nothing is running. @throws NotFoundError if the cluster has not started yet */
@@ -135,14 +121,8 @@ function render(
   layout: DataFolderLayout,
   isRunning = true,
 ): string {
-  switch (format) {
-    case 'json':
-      return `${JSON.stringify(objectOf(views.map((view) => view.cluster)), null, 2)}\n`;
-    case 'yaml':
-      return toYaml(objectOf(views.map((view) => view.cluster)));
-    case 'table': {
-      const tables = views.map((it) => clusterLines(it, context.terminal, isRunning).join('\n'));
-      return withLocalCommands(`${tables.join('\n\n')}\n`, context, layout);
-    }
-  }
+  return formatted(format, objectOf(views.map((view) => view.cluster)), () => {
+    const tables = views.map((it) => clusterLines(it, context.terminal, isRunning).join('\n'));
+    return [withLocalCommands(tables.join('\n\n'), context, layout)];
+  });
 }

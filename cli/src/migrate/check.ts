@@ -8,8 +8,7 @@ import { count } from '@radondb/runtime';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { readManifestText } from '../manifest-file.ts';
-import type { StatusFormat } from '../output/status-format.ts';
-import { toYaml } from '../yaml-documents.ts';
+import { formatted, type StatusFormat } from '../output/status-format.ts';
 import { plannedCluster } from './planned-cluster.ts';
 import { type SelectionOptions, selectionOf } from './selection-options.ts';
 
@@ -44,12 +43,7 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
   const { checkSource } = await import('@radondb/migration/check');
   const source = { host, port, user, password, tls: { mode, ca } };
   const check = await checkSource(source, { ...target, ...(schemas && { schemas }) });
-  const text = {
-    table: () => `${checkLines(check).join('\n')}\n`,
-    json: () => `${JSON.stringify(check, null, 2)}\n`,
-    yaml: () => toYaml(check),
-  };
-  terminal.out(text[options.output]());
+  terminal.out(formatted(options.output, check, () => checkLines(check)));
   if (options.file === undefined && check.findings.some(({ config }) => config))
     terminal.err(
       'The settings were compared with those of a cluster without spec.mysql.config. Add the lines to its manifest, and check again with --file.\n',
