@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { storageLineOf } from '../src/output/storage-line.ts';
+import { storageLineOf } from '../src/output/detail-lines.ts';
 
 const terminal = { paint: (_style, text) => text };
 const expand = { maximum: '100Gi' };

@@ -11,15 +11,17 @@ import type { ClusterView, MemberView } from '@radondb/local-runtime';
 import type { Terminal } from '../terminal.ts';
 import { abnormalConditions } from './abnormal-conditions.ts';
 import { binlogLines } from './binlog-lines.ts';
-import { expiryLineOf } from './expiry-line.ts';
-import { failoverEstimateOf } from './failover-estimate.ts';
-import { latencyLines } from './latency-lines.ts';
+import {
+  expiryLineOf,
+  failoverEstimateOf,
+  latencyLines,
+  recoverableOf,
+  secondStoreOf,
+  uncleanShutdownOf,
+} from './detail-lines.ts';
 import { cutOverWarnings, migrationSummary } from './migration-lines.ts';
-import { recoverableOf } from './recoverable.ts';
-import { secondStoreOf } from './second-store.ts';
 import { siteSummary } from './site-lines.ts';
 import { renderTable } from './table.ts';
-import { uncleanShutdownOf } from './unclean-shutdown.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD', 'AGENT'];
 /**
@@ -112,16 +114,23 @@ function memberRow(
   extra: MemberView | undefined,
   terminal: Terminal,
 ): readonly string[] {
+  return [
+    ...memberCells(member, terminal),
+    String(extra?.connections ?? '-'),
+    String(member.local?.mysqlPort ?? '-'),
+    String(member.local?.mysqldPid ?? '-'),
+    String(member.local?.agentPid || '-'),
+  ];
+}
+
+/** The columns MEMBER, ROLE, STATE and LAG. */
+export function memberCells(member: MemberStatus, terminal: Terminal): readonly string[] {
   const isPrimary = member.role === 'primary';
   return [
     member.name,
     isPrimary ? terminal.paint('bold', 'primary') : member.role,
     paintState(member.state, terminal),
     isPrimary || member.lagMs === undefined ? '-' : lagText(member.lagMs),
-    String(extra?.connections ?? '-'),
-    String(member.local?.mysqlPort ?? '-'),
-    String(member.local?.mysqldPid ?? '-'),
-    String(member.local?.agentPid || '-'),
   ];
 }
 

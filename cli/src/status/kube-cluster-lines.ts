@@ -4,17 +4,19 @@ import type { MemberStatus, MysqlCluster } from '@radondb/api';
 import { isTrue, notManagedCondition } from '@radondb/api';
 import { printable } from '@radondb/api/logs';
 import { binlogLines } from '../output/binlog-lines.ts';
-import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from '../output/cluster-table.ts';
-import { expiryLineOf } from '../output/expiry-line.ts';
-import { failoverEstimateOf } from '../output/failover-estimate.ts';
-import { latencyLines } from '../output/latency-lines.ts';
+import { healthOf, lastChangeOf, memberCells, primaryOf } from '../output/cluster-table.ts';
+import {
+  expiryLineOf,
+  failoverEstimateOf,
+  latencyLines,
+  recoverableOf,
+  secondStoreOf,
+  storageLineOf,
+  uncleanShutdownOf,
+} from '../output/detail-lines.ts';
 import { migrationSummary } from '../output/migration-lines.ts';
-import { recoverableOf } from '../output/recoverable.ts';
-import { secondStoreOf } from '../output/second-store.ts';
 import { siteSummary } from '../output/site-lines.ts';
-import { storageLineOf } from '../output/storage-line.ts';
 import { renderTable } from '../output/table.ts';
-import { uncleanShutdownOf } from '../output/unclean-shutdown.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Complaint } from './why-not-ready.ts';
 
@@ -39,15 +41,10 @@ export function kubeClusterLines(
     primaryOf(cluster),
     `epoch ${status.epoch ?? 0}`,
   ];
-  const members = status.members ?? [];
+  const rows = (status.members ?? []).map((member) => row(member, terminal));
   return [
     `${terminal.paint('bold', metadata.name)}  ${healthOf(cluster, terminal)}  ${terminal.paint('dim', facts.join(', '))}`,
-    ...(members.length === 0
-      ? []
-      : renderTable(
-          HEADER,
-          members.map((member) => row(member, terminal)),
-        )),
+    ...(rows.length === 0 ? [] : renderTable(HEADER, rows)),
     ...siteSummary(cluster, terminal).slice(0, 1),
     ...migrationSummary(cluster.status?.migration),
     ...whyLines(cluster, complaints, terminal),
@@ -66,12 +63,8 @@ export function kubeClusterLines(
 }
 
 function row(member: MemberStatus, terminal: Terminal): readonly string[] {
-  const isPrimary = member.role === 'primary';
   return [
-    member.name,
-    isPrimary ? terminal.paint('bold', 'primary') : member.role,
-    paintState(member.state, terminal),
-    isPrimary || member.lagMs === undefined ? '-' : lagText(member.lagMs),
+    ...memberCells(member, terminal),
     member.fenced ? terminal.paint('yellow', 'yes') : 'no',
     member.version ?? '-',
   ];
