@@ -15,7 +15,7 @@ import { durationOption } from '../duration-option.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { mergePatch } from '../kube/field-manager.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, operate } from '../kube/operation.ts';
 import { patientLook } from '../kube/patient-look.ts';
@@ -98,7 +98,6 @@ async function prepare(access: KubeAccess, terminal: Terminal, wanted: Wanted): 
 /** Adds to what others have declared, or takes away from it: of two at the same time neither is lost. */
 async function declare(access: KubeAccess, wanted: Wanted): Promise<void> {
   const { name, member, fenced, force } = wanted;
-  const { client, namespace, call } = access;
   for (;;) {
     const cluster = await getCluster(access, name);
     if (fenced && !force) requireSuccessor(cluster, member, access);
@@ -107,13 +106,14 @@ async function declare(access: KubeAccess, wanted: Wanted): Promise<void> {
     if (fenced) names.add(member);
     else names.delete(member);
     const annotations = { [OPERATION_ANNOTATIONS.fencedMembers]: writeFencedMembers(names) };
-    const { resourceVersion = '' } = metadata;
+    const preconditions = { resourceVersion: metadata.resourceVersion ?? '' };
     try {
-      await client.patch(
+      await mergePatch(
+        access,
         MYSQL_CLUSTERS,
-        { namespace, name },
-        { type: 'merge', value: { metadata: { annotations } } },
-        { ...call, fieldManager: FIELD_MANAGER, preconditions: { resourceVersion } },
+        name,
+        { metadata: { annotations } },
+        { preconditions },
       );
       return;
     } catch (error) {

@@ -16,7 +16,7 @@ import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { conditionOf, followCluster } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { mergePatch } from '../kube/field-manager.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 
@@ -63,12 +63,9 @@ async function separate(
   const refusal = whyRefused(before, request);
   if (refusal !== null) throw new NotDoneError(`${name}: nothing was changed. ${refusal}`);
   const annotate = (value: string | null): Promise<unknown> =>
-    access.client.patch(
-      MYSQL_CLUSTERS,
-      { namespace: access.namespace, name },
-      { type: 'merge', value: { metadata: { annotations: { [SEPARATE_ANNOTATION]: value } } } },
-      { ...access.call, fieldManager: FIELD_MANAGER },
-    );
+    mergePatch(access, MYSQL_CLUSTERS, name, {
+      metadata: { annotations: { [SEPARATE_ANNOTATION]: value } },
+    });
   await annotate(formatSeparationRequest(withEarlierMember(before, request)));
   let last = before;
   const message = await followCluster(access, terminal, {

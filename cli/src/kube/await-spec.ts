@@ -6,7 +6,7 @@ import { NotDoneError } from '../exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
 import { requireManaged } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
-import { FIELD_MANAGER } from './field-manager.ts';
+import { mergePatch } from './field-manager.ts';
 import { patientLook } from './patient-look.ts';
 
 const LOOK_EVERY_MS = 500;
@@ -28,18 +28,9 @@ export async function changeSpec(
   terminal: Terminal,
   change: SpecChange,
 ): Promise<string> {
-  const { name } = change;
-  const { client, namespace, call } = access;
+  const { name, spec, subresource } = change;
   await requireManaged(access, name);
-  await client.patch(
-    MYSQL_CLUSTERS,
-    { namespace, name },
-    { type: 'merge', value: { spec: change.spec } },
-    {
-      ...{ ...call, fieldManager: FIELD_MANAGER },
-      ...(change.subresource === undefined ? {} : { subresource: change.subresource }),
-    },
-  );
+  await mergePatch(access, MYSQL_CLUSTERS, name, { spec }, subresource && { subresource });
   return await followCluster(access, terminal, change);
 }
 

@@ -1,4 +1,4 @@
-import type { Resource } from '@radondb/kube';
+import type { PatchOptions, Resource } from '@radondb/kube';
 import type { KubeAccess } from './connect.ts';
 
 /** Flux removes the fields of every manager whose name begins with `kubectl`, unless Git has them. */
@@ -10,7 +10,8 @@ export async function mergePatch(
   resource: Resource,
   name: string,
   value: object,
+  more: Pick<PatchOptions, 'subresource' | 'preconditions'> = {},
 ): Promise<void> {
-  const options = { ...call, fieldManager: FIELD_MANAGER };
+  const options = { ...call, ...more, fieldManager: FIELD_MANAGER };
   await client.patch(resource, { namespace, name }, { type: 'merge', value }, options);
 }

@@ -10,7 +10,7 @@ import {
 import { comparedSettings } from '@radondb/api/my-cnf';
 import { formerSiteIn } from '@radondb/api/status';
 import type { Sites } from '@radondb/api/v1';
-import { isNotFound, type ObjectToWrite } from '@radondb/kube';
+import { isNotFound, type ObjectToWrite, unless } from '@radondb/kube';
 import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
 import {
   copyCredentials,
@@ -250,12 +250,7 @@ async function hostOf({ access, cluster, sites }: Site, options: PairOptions): P
   const canBeFound = isLocal || sites.service?.type === 'LoadBalancer';
   const endMs = performance.now() + Math.min(options.timeout, 300_000);
   while (canBeFound && performance.now() < endMs) {
-    const service = await client
-      .get(SERVICES, { namespace, name }, call)
-      .catch((error: unknown) => {
-        if (isNotFound(error)) return null;
-        throw error;
-      });
+    const service = await client.get(SERVICES, { namespace, name }, call).catch(unless(isNotFound));
     const ingress = recordOf(recordOf(service?.['status'])['loadBalancer'])['ingress'];
     const { hostname, ip } = recordOf(Array.isArray(ingress) ? ingress[0] : undefined);
     const host = isLocal ? recordOf(service?.['spec'])['clusterIP'] : (hostname ?? ip);

@@ -1,7 +1,7 @@
 /** Applies the manifest of `radondb up` to the API server of a data folder. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Manifest, MysqlCluster } from '@radondb/api';
-import { ApiError, isNotFound, type ObjectToWrite } from '@radondb/kube';
+import { ApiError, isNotFound, type ObjectToWrite, unless } from '@radondb/kube';
 import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
 import { SpecRefusedError } from '@radondb/runtime/command';
@@ -91,13 +91,9 @@ async function storedCluster(
   { client, signal }: Target,
   { metadata }: MysqlCluster,
 ): Promise<MysqlCluster | null> {
-  try {
-    const name = { namespace: 'default', ...metadata };
-    return (await client.get(MYSQL_CLUSTERS, name, { signal })) as unknown as MysqlCluster;
-  } catch (error) {
-    if (isNotFound(error)) return null;
-    throw error;
-  }
+  const name = { namespace: 'default', ...metadata };
+  const stored = await client.get(MYSQL_CLUSTERS, name, { signal }).catch(unless(isNotFound));
+  return stored as MysqlCluster | null;
 }
 
 /** @param isFirst whether this is the first write, so that an error can say that nothing changed */

@@ -11,6 +11,7 @@ import {
   Reflector,
   type RunningController,
   runController,
+  unless,
 } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import type { Logger } from 'pino';
@@ -60,9 +61,7 @@ export function runStatefulSets(options: StatefulSetControllerOptions): RunningC
         fieldManager: MANAGER,
         signal: context.signal,
       } as const;
-      await client.patch(STATEFUL_SETS, nameOfKey(key), patch, write).catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client.patch(STATEFUL_SETS, nameOfKey(key), patch, write).catch(unless(isNotFound));
     }
     return { outcome: plan.actions.length === 0 ? 'up to date' : `${plan.actions.length} actions` };
   };
