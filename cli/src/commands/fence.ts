@@ -17,7 +17,7 @@ import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { mergePatch } from '../kube/field-manager.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
+import { operate, switchoverRequest } from '../kube/operation.ts';
 import { patientLook } from '../kube/patient-look.ts';
 import { requireSuccessor } from '../kube/require-successor.ts';
 import { withAccess } from '../kube/with-access.ts';
@@ -37,7 +37,6 @@ interface Wanted {
 }
 
 const LOOK_EVERY_MS = 250;
-const SWITCHOVER_MS = 10_000;
 
 export function fenceCommand(context: Context): Command {
   const text =
@@ -85,12 +84,7 @@ async function prepare(access: KubeAccess, terminal: Terminal, wanted: Wanted): 
   if (fenced && !force) requireSuccessor(cluster, member, access);
   if (!fenced || cluster.status?.primary !== member) return;
   terminal.err(`${name}: ${member} is the primary, so it is switched over first\n`);
-  const request = {
-    operation: 'switchover',
-    id: newRequestId(),
-    to: null,
-    timeoutMs: SWITCHOVER_MS,
-  } as const;
+  const request = switchoverRequest();
   const { message } = await operate(access, terminal, { name, request, waitMs: 60_000 });
   terminal.err(`${name}: ${message}\n`);
 }

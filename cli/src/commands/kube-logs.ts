@@ -41,7 +41,7 @@ export async function kubeLogs(
 ): Promise<void> {
   await withAccess(context, options, async (access) => {
     const cluster = await getCluster(access, name);
-    const members = selectMembers(cluster, options.member);
+    const members = selectMembers(name, membersOf(cluster), options.member);
     const logs = members.map((member) => new MemberLog(context, access, member, options));
     const entries: LogEntry[] = [];
     const wasRead = await Promise.all(logs.map((log) => log.read(false, entries)));
@@ -55,16 +55,21 @@ export async function kubeLogs(
   });
 }
 
-function selectMembers({ metadata, status }: MysqlCluster, wanted?: string): readonly string[] {
-  const members = (status?.members ?? []).map(({ name }) => name);
-  if (members.length === 0)
-    throw new NotFoundError(
-      `${metadata.name} has no members yet: see kubectl describe myc ${metadata.name}`,
-    );
+function membersOf({ metadata: { name }, status }: MysqlCluster): readonly string[] {
+  const members = (status?.members ?? []).map((it) => it.name);
+  if (members.length > 0) return members;
+  throw new NotFoundError(`${name} has no members yet: see kubectl describe myc ${name}`);
+}
+
+export function selectMembers(
+  cluster: string,
+  members: readonly string[],
+  wanted: string | undefined,
+): readonly string[] {
   if (wanted === undefined) return members;
   if (members.includes(wanted)) return [wanted];
   throw new NotFoundError(
-    `${metadata.name} has no member ${wanted}: it must be one of ${members.join(', ')}`,
+    `${cluster} has no member ${wanted}: it must be one of ${members.join(', ')}`,
   );
 }
 

@@ -2,7 +2,6 @@ import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOG_TYPES } from '@radondb/api/logs';
 import { clusterLayout, memberLayout } from '@radondb/local-runtime';
-import { NotFoundError } from '@radondb/runtime/command';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
 import { parseDurationOption } from '../duration-option.ts';
@@ -11,7 +10,7 @@ import { requireCluster } from '../login.ts';
 import { LogFile } from '../output/log-file.ts';
 import { isFiltered, matches, showEntries, whyEmpty } from '../output/log-filter.ts';
 import type { LogEntry } from '../output/log-lines.ts';
-import { type KubeLogsOptions, kubeLogs } from './kube-logs.ts';
+import { type KubeLogsOptions, kubeLogs, selectMembers } from './kube-logs.ts';
 
 const FOLLOW_EVERY_MS = 250;
 
@@ -44,7 +43,8 @@ export function logsCommand(context: Context): Command {
     const layout = layoutOf(context, options);
     await requireCluster(layout, name);
     const cluster = clusterLayout(layout, name);
-    const members = await selectMembers(cluster.members, name, options.member);
+    const folders = await readdir(cluster.members).catch(() => []);
+    const members = selectMembers(name, folders.toSorted(), options.member);
     // A search reads everything that is kept, including the rotated files.
     const firstBytes = isFiltered(options) ? Number.POSITIVE_INFINITY : undefined;
     const filesOf = (suffix: string): readonly LogFile[] =>
@@ -67,19 +67,6 @@ async function readNew(
   const found: (readonly LogEntry[])[] = [];
   for (const file of files) found.push((await file.readNew()).filter((it) => matches(it, options)));
   return found.flat().sort((a, b) => a.timeMs - b.timeMs);
-}
-
-async function selectMembers(
-  folder: string,
-  cluster: string,
-  wanted: string | undefined,
-): Promise<readonly string[]> {
-  const members = (await readdir(folder).catch(() => [])).sort();
-  if (wanted === undefined) return members;
-  if (members.includes(wanted)) return [wanted];
-  throw new NotFoundError(
-    `${cluster} has no member ${wanted}: it must be one of ${members.join(', ')}`,
-  );
 }
 
 /** @returns Unix milliseconds */

@@ -1,12 +1,8 @@
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, runOperation } from '../kube/operation.ts';
-
-interface Options extends KubeOptions {
-  readonly timeout: number;
-}
 
 export function maintenanceCommand(context: Context): Command {
   const command = withKubeOptions(
@@ -18,7 +14,7 @@ export function maintenanceCommand(context: Context): Command {
     .argument('<name>', 'name of the cluster')
     .addOption(timeoutOption(3_600_000));
   run.action(async (name: string) => {
-    const options = run.optsWithGlobals<Options>();
+    const options = run.optsWithGlobals<WaitOptions>();
     const request = { operation: 'maintenance', id: newRequestId() } as const;
     await runOperation(context, options, name, request);
   });

@@ -2,17 +2,16 @@ import { MYSQL_VERSIONS, SOURCE_DEFAULTS, SOURCE_TLS_MODES } from '@radondb/api/
 import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { cancelCutOver, cutOver, readStatus, verifyRows } from '../migrate/actions.ts';
 import { type CheckOptions, runCheck } from '../migrate/check.ts';
 import { migrationLines } from '../output/migration-lines.ts';
-import { type StatusFormat, formatted, outputOption } from '../output/status-format.ts';
+import { formatted, outputOption, type StatusFormat } from '../output/status-format.ts';
 
 const DAY_MS = 86_400_000;
 
-type Waiting = KubeOptions & { readonly timeout: number };
-type CutOverOptions = Waiting & { acceptReadOnly?: true; yes?: true; cancel?: true };
+type CutOverOptions = WaitOptions & { acceptReadOnly?: true; yes?: true; cancel?: true };
 
 export function migrateCommand(context: Context): Command {
   return new Command('migrate')
@@ -64,20 +63,22 @@ function statusCommand(context: Context): Command {
   return onCluster('status', 'Show the progress, the lag and the verification', 7 * DAY_MS)
     .option('--wait', 'first wait until the cluster can cut over, and show the progress')
     .addOption(outputOption())
-    .action(async (name: string, options: Waiting & { wait?: boolean; output: StatusFormat }) => {
-      const { terminal } = context;
-      const { status, warnings } = await withAccess(context, options, (access) => {
-        const call = { access, terminal, name, waitMs: options.timeout };
-        return readStatus(call, options.wait === true);
-      });
-      const table = (): readonly string[] => [...migrationLines(name, status), ...warnings];
-      terminal.out(formatted(options.output, status, table));
-    });
+    .action(
+      async (name: string, options: WaitOptions & { wait?: boolean; output: StatusFormat }) => {
+        const { terminal } = context;
+        const { status, warnings } = await withAccess(context, options, (access) => {
+          const call = { access, terminal, name, waitMs: options.timeout };
+          return readStatus(call, options.wait === true);
+        });
+        const table = (): readonly string[] => [...migrationLines(name, status), ...warnings];
+        terminal.out(formatted(options.output, status, table));
+      },
+    );
 }
 
 function verifyCommand(context: Context): Command {
   return onCluster('verify', 'Compare all rows with the source again', 7 * DAY_MS).action(
-    async (name: string, options: Waiting) => {
+    async (name: string, options: WaitOptions) => {
       const { terminal } = context;
       const done = await withAccess(context, options, (access) =>
         verifyRows({ access, terminal, name, waitMs: options.timeout }),

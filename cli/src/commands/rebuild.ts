@@ -1,12 +1,8 @@
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, runOperation } from '../kube/operation.ts';
-
-interface Options extends KubeOptions {
-  readonly timeout: number;
-}
 
 export function rebuildCommand(context: Context): Command {
   return withKubeOptions(
@@ -15,7 +11,7 @@ export function rebuildCommand(context: Context): Command {
       .argument('<name>', 'name of the cluster')
       .argument('<member>', 'name of the replica')
       .addOption(timeoutOption(3_600_000)),
-  ).action(async (name: string, member: string, options: Options) => {
+  ).action(async (name: string, member: string, options: WaitOptions) => {
     const request = { operation: 'rebuild', id: newRequestId(), member } as const;
     await runOperation(context, options, name, request);
   });

@@ -1,12 +1,8 @@
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, runOperation } from '../kube/operation.ts';
-
-interface Options extends KubeOptions {
-  readonly timeout: number;
-}
 
 export function restartCommand(context: Context): Command {
   return withKubeOptions(
@@ -17,7 +13,7 @@ export function restartCommand(context: Context): Command {
       .argument('<name>', 'name of the cluster')
       .argument('[member]', 'restart only this member')
       .addOption(timeoutOption(900_000)),
-  ).action(async (name: string, member: string | undefined, options: Options) => {
+  ).action(async (name: string, member: string | undefined, options: WaitOptions) => {
     const id = newRequestId();
     const request =
       member === undefined

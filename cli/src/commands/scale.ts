@@ -6,12 +6,8 @@ import { timeoutOption } from '../duration-option.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { changeSpec, conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
-
-interface Options extends KubeOptions {
-  readonly timeout: number;
-}
 
 const MAX_REPLICAS = 7;
 
@@ -22,7 +18,7 @@ export function scaleCommand(context: Context): Command {
       .argument('<name>', 'name of the cluster')
       .argument('<members>', '1 to 7, preferably an odd number; or 0', parseMembers)
       .addOption(timeoutOption(900_000)),
-  ).action(async (name: string, replicas: number, options: Options) => {
+  ).action(async (name: string, replicas: number, options: WaitOptions) => {
     await withAccess(context, options, async (access) => {
       const message = await changeSpec(access, context.terminal, {
         ...{ name, spec: { replicas }, subresource: 'scale', waitMs: options.timeout },

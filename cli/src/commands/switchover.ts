@@ -6,7 +6,7 @@ import { durationOption } from '../duration-option.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
+import { operate, SWITCHOVER_MS, switchoverRequest } from '../kube/operation.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { requireCluster } from '../login.ts';
 import { requireRuntime } from '../require-runtime.ts';
@@ -35,7 +35,7 @@ export function switchoverCommand(context: Context): Command {
         durationOption(
           '--timeout <duration>',
           'wait this long for DDL or a warm buffer pool, and then this long for the switchover',
-          10_000,
+          SWITCHOVER_MS,
         ),
       ),
   ).action(async (name: string, options: Options) => {
@@ -55,13 +55,9 @@ async function byController(
 ): Promise<string> {
   const { to = null, timeout: timeoutMs } = options;
   return await withAccess(context, options, async (access) => {
-    const request = { operation: 'switchover', id: newRequestId(), to, timeoutMs } as const;
     const waitMs = 2 * timeoutMs + GRACE_MS;
-    const { message, epoch = 0 } = await operate(access, context.terminal, {
-      name,
-      request,
-      waitMs,
-    });
+    const call = { name, request: switchoverRequest(to, timeoutMs), waitMs };
+    const { message, epoch = 0 } = await operate(access, context.terminal, call);
     await statusReaches(epoch, read ?? (() => getCluster(access, name)));
     return message;
   });

@@ -5,12 +5,13 @@ import { Command, Option } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { EXIT, ExitError, exitCodeOf } from '../exit-codes.ts';
+import type { ClusterFile } from '../manifest-file.ts';
 import { clustersToStart, SAMPLE } from '../up/clusters-to-start.ts';
 import { daemonReporter, tell } from '../up/daemon-reporter.ts';
 import { startDetached } from '../up/detached.ts';
 import { runForeground } from '../up/foreground.ts';
 import { obtainMysql } from '../up/obtain-mysql.ts';
-import { liveReporter, plainReporter } from '../up/reporter.ts';
+import { liveReporter, plainReporter, type Reporter } from '../up/reporter.ts';
 
 interface Options extends DataOption {
   readonly file?: string;
@@ -48,7 +49,7 @@ export function upCommand(context: Context): Command {
 async function up(context: Context, options: Options): Promise<number> {
   if (options.file === undefined) await obtainMysql(context, options);
   const declared = await clustersToStart(options.file ?? SAMPLE, context.env);
-  const { clusters, accountObjects, warnings } = declared;
+  const { clusters, warnings } = declared;
   const layout = layoutOf(context, options);
   const ofUpgrade = options.file === undefined ? [] : await upgradeWarnings(layout, clusters);
   for (const warning of [...warnings, ...ofUpgrade]) context.terminal.err(`warning: ${warning}\n`);
@@ -67,20 +68,7 @@ async function up(context: Context, options: Options): Promise<number> {
   const reporter = context.terminal.isTty
     ? liveReporter(context, layout, footer)
     : plainReporter(context, layout);
-  if (options.detach !== true) {
-    const command = 'radondb up';
-    const kube = options.kube === true;
-    return await runForeground(context, {
-      layout,
-      clusters,
-      accountObjects,
-      onlyIfEmpty: options.file === undefined,
-      command,
-      kube,
-      timeoutMs,
-      reporter,
-    });
-  }
+  if (options.detach !== true) return await run(context, options, declared, reporter);
   const timeout = `${timeoutMs}ms`;
   const args = ['up', '--daemon', '--data', layout.root, '--timeout', timeout];
   if (options.file !== undefined) args.push('--file', resolve(options.file));
@@ -91,19 +79,28 @@ async function up(context: Context, options: Options): Promise<number> {
 /** The process that stays. What goes wrong is told to the command that waits, and stands in the log. */
 async function asDaemon(context: Context, options: Options): Promise<number> {
   try {
-    const { clusters, accountObjects } = await clustersToStart(options.file ?? SAMPLE, context.env);
-    return await runForeground(context, {
-      layout: layoutOf(context, options),
-      clusters,
-      accountObjects,
-      onlyIfEmpty: options.file === undefined,
-      command: 'radondb up --detach',
-      kube: options.kube === true,
-      timeoutMs: options.timeout,
-      reporter: daemonReporter(),
-    });
+    const declared = await clustersToStart(options.file ?? SAMPLE, context.env);
+    return await run(context, options, declared, daemonReporter());
   } catch (error) {
     tell({ type: 'failed', exitCode: exitCodeOf(error), message: messageOf(error) });
     throw error;
   }
+}
+
+async function run(
+  context: Context,
+  options: Options,
+  { clusters, accountObjects }: ClusterFile,
+  reporter: Reporter,
+): Promise<number> {
+  return await runForeground(context, {
+    layout: layoutOf(context, options),
+    clusters,
+    accountObjects,
+    onlyIfEmpty: options.file === undefined,
+    command: options.daemon === true ? 'radondb up --detach' : 'radondb up',
+    kube: options.kube === true,
+    timeoutMs: options.timeout,
+    reporter,
+  });
 }

@@ -17,7 +17,7 @@ import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { listOf } from '../kube/fields.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
+import { newRequestId, operate, switchoverRequest } from '../kube/operation.ts';
 import type { Call } from '../restore/follow.ts';
 import { createCluster, untilRestored } from '../restore/into.ts';
 import { crashPrimary } from './crash.ts';
@@ -26,7 +26,6 @@ import type { Plan } from './spec.ts';
 import { until } from './wait.ts';
 
 const MEASURE_MS = 5_000;
-const SWITCHOVER_MS = 10_000;
 
 export interface Stage {
   readonly call: Call;
@@ -56,13 +55,7 @@ export const STEPS: readonly Step[] = [
         ? 'No other member can become the primary.'
         : null,
     async act({ call: { access, terminal, waitMs }, plan: { name } }) {
-      const request = {
-        operation: 'switchover',
-        id: newRequestId(),
-        to: null,
-        timeoutMs: SWITCHOVER_MS,
-      } as const;
-      await operate(access, terminal, { name, request, waitMs });
+      await operate(access, terminal, { name, request: switchoverRequest(), waitMs });
     },
   },
   // The crash comes first: a deletion can cause a failover, and a crash soon after one is delayed.

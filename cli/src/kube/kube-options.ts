@@ -10,6 +10,11 @@ export interface KubeOptions extends DataOption {
   readonly requestTimeout: number;
 }
 
+/** With `--timeout`, in milliseconds. */
+export interface WaitOptions extends KubeOptions {
+  readonly timeout: number;
+}
+
 /** `-n` is taken where a command of this machine has used it for something else from the beginning. */
 export function withKubeOptions(
   command: Command,

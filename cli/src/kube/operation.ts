@@ -17,11 +17,12 @@ import { requireManaged } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
 import { explainKubeError } from './explain-error.ts';
 import { mergePatch } from './field-manager.ts';
-import type { KubeOptions } from './kube-options.ts';
+import type { WaitOptions } from './kube-options.ts';
 import { patientLook } from './patient-look.ts';
 import { withAccess } from './with-access.ts';
 
 const LOOK_EVERY_MS = 250;
+export const SWITCHOVER_MS = 10_000;
 /** A controller that works has looked at it by then. */
 const TAKEN_UP_WITHIN_MS = 5_000;
 
@@ -37,10 +38,18 @@ export function newRequestId(): string {
   return `${new Date().toISOString()}-${randomBytes(3).toString('hex')}`;
 }
 
+/** @param to null lets the controller choose the best candidate */
+export function switchoverRequest(
+  to: string | null = null,
+  timeoutMs = SWITCHOVER_MS,
+): OperationRequest {
+  return { operation: 'switchover', id: newRequestId(), to, timeoutMs };
+}
+
 /** The whole of a command that requests one operation and prints its result. */
 export async function runOperation(
   context: Context,
-  options: KubeOptions & { readonly timeout: number },
+  options: WaitOptions,
   name: string,
   request: OperationRequest,
 ): Promise<void> {

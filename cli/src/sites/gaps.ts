@@ -2,12 +2,11 @@
 import { recordOf } from '@radondb/api';
 import { isForbidden, type KubeObject, keyOf, type Resource, unless } from '@radondb/kube';
 import { BACKUP_SCHEDULES, MYSQL_USERS } from '@radondb/kube/resources';
-import { messageOf } from '@radondb/runtime';
+import { messageOf, nameList } from '@radondb/runtime';
 import { conditionOf } from '../kube/await-spec.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Site } from './peer.ts';
 
-const MAX_NAMED = 10;
 const MISMATCHES = ['SiteCertificatesMatch', 'SiteSettingsMatch'] as const;
 
 /** @param to the standby, or the target of a switch */
@@ -52,8 +51,7 @@ async function accountGap(from: Site, to: Site): Promise<string | undefined> {
   const [wanted = [], present = wanted] = [await namesAt(from), await namesAt(to)];
   const missing = wanted.filter((name) => !present.includes(name));
   if (missing.length === 0) return undefined;
-  const more = missing.length > MAX_NAMED ? ` and ${missing.length - MAX_NAMED} more` : '';
-  return `Site ${to.sites.self} has no MysqlUser ${missing.slice(0, MAX_NAMED).join(', ')}${more}. The accounts work there, but have no connection Secret and cannot be changed. Create the objects with the same namespaces and names.`;
+  return `Site ${to.sites.self} has no MysqlUser ${nameList(missing)}. The accounts work there, but have no connection Secret and cannot be changed. Create the objects with the same namespaces and names.`;
 }
 
 /** The objects that refer to the site's cluster. Undefined if the user may not list them. */
