@@ -1,6 +1,7 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, statfs } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { spaceOf } from '@radondb/runtime/files';
 import { ABANDONED_AFTER_MS, isOlderThan } from './mysqld/fetch-lock.ts';
 import { currentOwner, formatOwner, parseOwner, stateOfOwner } from './mysqld/owner.ts';
 import type { DebianArchitecture } from './mysqld/platform.ts';
@@ -67,22 +68,22 @@ export async function makeWorkDir(cacheDir: string): Promise<WorkDir> {
 
 /** Creates the cache folder, and checks that it is writable and has enough free space. */
 export async function prepareCache(cacheDir: string): Promise<void> {
-  try {
-    await mkdir(cacheDir, { recursive: true });
-    // Only a real write proves that the folder is writable, especially for root.
-    const probe = await mkdtemp(join(cacheDir, '.probe-'));
-    await rm(probe, { recursive: true });
-  } catch (cause) {
+  await requireWritable(cacheDir).catch((cause: unknown) => {
     const problem = `The cache folder ${cacheDir} cannot be written to`;
     throw new ToolMissingError({ code: 'cache-not-writable', problem, cause });
-  }
-  const disk = await statfs(cacheDir);
-  const free = disk.bavail * (disk.frsize || disk.bsize);
+  });
+  const { freeBytes: free } = await spaceOf(cacheDir);
   if (free >= NEEDED_BYTES) return;
   throw new ToolMissingError({
     code: 'disk-full',
     problem: `${cacheDir} has ${mebibytes(free)} MiB free and ${mebibytes(NEEDED_BYTES)} MiB are needed`,
   });
+}
+
+/** Creates the folder. Only a real write proves that it is writable, especially for root. */
+export async function requireWritable(folder: string): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  await rm(await mkdtemp(join(folder, '.probe-')), { recursive: true });
 }
 
 /** Removes the work folders of processes that were killed before they could clean up. */

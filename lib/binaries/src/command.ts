@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { anySignal, timeoutSignal } from '@radondb/runtime';
+import { anySignal, codeOf, timeoutSignal } from '@radondb/runtime';
 
 /** A program and the arguments that always come first; append your own to `args`. */
 export type CommandSpec = { readonly file: string; readonly args: readonly string[] };
@@ -72,7 +72,7 @@ export function killGroup(pid: number | undefined, signal: NodeJS.Signals): void
   try {
     process.kill(-pid, signal);
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error;
+    if (codeOf(error) !== 'ESRCH') throw error;
   }
 }
 

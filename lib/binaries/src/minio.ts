@@ -1,5 +1,6 @@
 /** MinIO, the S3 server that the backup tests and benchmarks run against. */
-import { access } from 'node:fs/promises';
+
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { userCacheDir } from './cache.ts';
 import { installFromConda } from './conda.ts';
@@ -20,10 +21,7 @@ export async function findMinio(env: NodeJS.ProcessEnv): Promise<FoundMinio | nu
   const [onPath] = await findOnPath('minio', env);
   if (onPath !== undefined) return { file: onPath, from: 'PATH' };
   const file = join(userCacheDir(env), 'minio', 'bin', 'minio');
-  return await access(file).then(
-    () => ({ file, from: 'user cache' as const }),
-    () => null,
-  );
+  return existsSync(file) ? { file, from: 'user cache' } : null;
 }
 
 /** Installs a missing MinIO from conda-forge into the user's cache. Resolves to why it cannot. */

@@ -23,3 +23,7 @@ async function isExecutable(path: string): Promise<boolean> {
     return false;
   }
 }
+
+export async function isFile(path: string): Promise<boolean> {
+  return (await stat(path).catch(() => null))?.isFile() === true;
+}

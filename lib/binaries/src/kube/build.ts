@@ -1,6 +1,7 @@
-import { mkdir, mkdtemp, rm, statfs } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeWorkDir, removeAbandonedWork } from '../cache.ts';
+import { spaceOf } from '@radondb/runtime/files';
+import { makeWorkDir, removeAbandonedWork, requireWritable } from '../cache.ts';
 import { acquireFetchLock } from '../mysqld/fetch-lock.ts';
 import { withSignalGuard } from '../mysqld/signal-guard.ts';
 import { executableIn, isComplete, moveIntoPlace, partFolder } from './cache.ts';
@@ -85,14 +86,10 @@ async function readyGo(options: BuildOptions): Promise<Go> {
 }
 
 async function prepareCache(cacheDir: string, missing: readonly KubePartName[]): Promise<void> {
-  try {
-    await mkdir(cacheDir, { recursive: true });
-    // Only a real write proves that the folder is writable, especially for root.
-    await rm(await mkdtemp(join(cacheDir, '.probe-')), { recursive: true });
-  } catch (cause) {
+  await requireWritable(cacheDir).catch((cause: unknown) => {
     const problem = `The cache folder ${cacheDir} cannot be written to`;
     throw new KubeMissingError({ code: 'cache-not-writable', problem, missing, cause });
-  }
+  });
   await requireSpace(cacheDir, NEEDED.cache, missing);
 }
 
@@ -101,14 +98,14 @@ async function requireSpace(
   needed: number,
   missing: readonly KubePartName[],
 ): Promise<void> {
-  const disk = await statfs(folder).catch(() => null);
+  const disk = await spaceOf(folder).catch(() => null);
   // Go creates its folders later, so check the file system of the nearest existing ancestor.
   if (disk === null) {
     return folder === dirname(folder)
       ? undefined
       : await requireSpace(dirname(folder), needed, missing);
   }
-  const free = disk.bavail * (disk.frsize || disk.bsize);
+  const free = disk.freeBytes;
   if (free >= needed) return;
   const mebibytes = (bytes: number) => `${Math.floor(bytes / 1024 ** 2)} MiB`;
   const problem = `${folder} has ${mebibytes(free)} free and ${mebibytes(needed)} are needed to build ${missing.join(', ')}`;

@@ -1,5 +1,6 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { nullIfMissing } from '@radondb/runtime/files';
 import { userCacheDir } from '../cache.ts';
 import type { KubePartName } from './parts.ts';
 
@@ -46,9 +47,7 @@ export async function isComplete(
 export async function moveIntoPlace(built: string, target: string, stamp: Stamp): Promise<void> {
   await writeFile(join(built, STAMP), `${JSON.stringify(stamp, null, 2)}\n`);
   const aside = `${built}.replaced`;
-  await rename(target, aside).catch((error: unknown) => {
-    if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) throw error;
-  });
+  await rename(target, aside).catch(nullIfMissing);
   await rename(built, target);
   await rm(aside, { recursive: true, force: true });
 }

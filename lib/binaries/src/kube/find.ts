@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { findOnPath } from '../on-path.ts';
+import { findOnPath, isFile } from '../on-path.ts';
 import { buildParts } from './build.ts';
 import { executableIn, isComplete, kubeCacheDir, partFolder } from './cache.ts';
 import { inspectPart } from './inspect.ts';
@@ -132,11 +132,7 @@ async function attempt(
   source: KubeSource,
 ): Promise<KubeProgram | string> {
   const { name, options, passedOver } = search;
-  const isFile = await stat(path).then(
-    (it) => it.isFile(),
-    () => false,
-  );
-  if (!isFile) return 'there is no such file';
+  if (!(await isFile(path))) return 'there is no such file';
   const inspection = await inspectPart(KUBE_PARTS[name], path, options.signal);
   if (!inspection.ok) return inspection.reason;
   return { name, file: path, version: inspection.version, source, passedOver };

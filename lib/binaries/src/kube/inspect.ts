@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { messageOf } from '@radondb/runtime';
 import { type CommandResult, firstLine, runCommand } from '../command.ts';
 import type { KubePart } from './parts.ts';
 
@@ -33,8 +34,7 @@ export async function inspectPart(
     return { ok: true, version };
   } catch (error) {
     signal?.throwIfAborted();
-    const message = error instanceof Error ? error.message : String(error);
-    return { ok: false, reason: `it does not start: ${message}` };
+    return { ok: false, reason: `it does not start: ${messageOf(error)}` };
   }
 }
 

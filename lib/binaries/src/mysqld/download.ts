@@ -40,19 +40,13 @@ export async function downloadAll(options: DownloadOptions): Promise<void> {
   const signal = anySignal(apt.signal, stop.signal);
   const batches = balance(options.files, CONNECTIONS);
   try {
-    const ended = await Promise.allSettled(
+    await Promise.all(
       batches.map((batch) =>
-        downloadBatch({ ...apt, signal }, batch, options.dir).catch((error: unknown) => {
-          stop.abort(error);
-          throw error;
-        }),
+        downloadBatch({ ...apt, signal }, batch, options.dir).catch((error) => stop.abort(error)),
       ),
     );
     apt.signal?.throwIfAborted();
-    if (stop.signal.aborted) throw stop.signal.reason;
-    ended.forEach((it) => {
-      if (it.status === 'rejected') throw it.reason;
-    });
+    stop.signal.throwIfAborted();
   } finally {
     clearInterval(timer);
   }
@@ -95,13 +89,6 @@ async function checkDigest(path: string, file: PackageFile): Promise<void> {
 }
 
 async function sumOfSizes(paths: readonly string[]): Promise<number> {
-  const sizes = await Promise.all(
-    paths.map((path) =>
-      stat(path).then(
-        (it) => it.size,
-        () => 0,
-      ),
-    ),
-  );
-  return sizes.reduce((sum, size) => sum + size, 0);
+  const files = await Promise.all(paths.map((path) => stat(path).catch(() => null)));
+  return files.reduce((sum, file) => sum + (file?.size ?? 0), 0);
 }

@@ -1,6 +1,7 @@
 import { link, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { codeOf } from '@radondb/runtime';
 import { currentOwner, formatOwner, parseOwner, stateOfOwner } from './owner.ts';
 
 /** An owner whose state is unknown is presumed dead after this time. A download takes a minute. */
@@ -57,7 +58,7 @@ async function tryLink(from: string, to: string): Promise<boolean> {
     await link(from, to);
     return true;
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') return false;
+    if (codeOf(error) === 'EEXIST') return false;
     throw error;
   }
 }

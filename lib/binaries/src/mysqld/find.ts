@@ -1,13 +1,12 @@
-import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { listRoots, readMarker, userCacheDir } from '../cache.ts';
 import type { CommandSpec } from '../command.ts';
-import { findOnPath } from '../on-path.ts';
+import { findOnPath, isFile } from '../on-path.ts';
 import { fetchMysql } from './fetch.ts';
 import { inspectMysqld, isMysqlClient, whyConfined } from './inspect.ts';
 import { thisArchitecture } from './platform.ts';
 import { missingPlugins } from './plugins.ts';
-import { describePrivateRoot, existing } from './private-root.ts';
+import { describePrivateRoot } from './private-root.ts';
 import { findMysqlSeries } from './series.ts';
 import { ToolMissingError } from './tool-missing-error.ts';
 import type { FindMysqldOptions, MysqlInstallation, PassedOver } from './types.ts';
@@ -67,11 +66,7 @@ async function fromEnv(options: FindMysqldOptions): Promise<Attempt> {
   const named = options.env['RADONDB_MYSQLD'];
   if (named === undefined || named === '') return null;
   const path = resolve(named);
-  const isFile = await stat(path).then(
-    (it) => it.isFile(),
-    () => false,
-  );
-  const inspection = isFile
+  const inspection = (await isFile(path))
     ? await inspectMysqld({ file: path, args: [] }, { signal: options.signal })
     : ({ ok: false, reason: 'there is no such file' } as const);
   if (inspection.ok) {
@@ -134,7 +129,7 @@ async function fromSeries({ series, env, cacheDir, passedOver }: Search): Promis
   for (const candidate of series === undefined ? SUPPORTED_SERIES : [series]) {
     const found = await findMysqlSeries(candidate, env, cacheDir);
     if (found === null) continue;
-    const missing = await missingPlugins(found.pluginDir);
+    const missing = missingPlugins(found.pluginDir);
     if (missing.length === 0) return { ...found, passedOver };
     const reason = `plugins are missing in ${found.pluginDir}: ${missing.join(', ')}`;
     passedOver.push({ path: found.mysqld.file, reason });
@@ -157,19 +152,8 @@ async function fromRoots(search: Search): Promise<Attempt> {
       passedOver.push({ path: root, reason: inspection.reason });
       continue;
     }
-    return {
-      version: inspection.version,
-      source: 'cache',
-      mysqld: inside.mysqld,
-      mysql: await existing(inside.mysql),
-      mysqlbinlog: await existing(inside.mysqlbinlog),
-      mysqldump: await existing(inside.mysqldump),
-      serverArgs: inside.serverArgs,
-      pluginDir: inside.pluginDir,
-      root,
-      passedOver,
-      notes: marker?.notes ?? [],
-    };
+    const notes = marker?.notes ?? [];
+    return { ...inside, version: inspection.version, source: 'cache', root, passedOver, notes };
   }
   return null;
 }

@@ -1,7 +1,8 @@
 import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { messageOf } from '@radondb/runtime';
 import { type CommandSpec, firstLine, runCommand } from '../command.ts';
-import { missingPlugins } from './plugins.ts';
+import { HELP_ARGS, missingPlugins, parsePluginDir } from './plugins.ts';
 import { parseMysqldVersion, SUPPORTED_SERIES, whyUnusable } from './version.ts';
 
 /** The version and plugin directory of a mysqld, or a human-readable reason why it is unusable. */
@@ -38,7 +39,7 @@ export async function inspectMysqld(
     return unusable(`it is MySQL ${version.version}, not ${accepted.join(' or ')}`);
   const pluginDir = options.pluginDir ?? (await readPluginDir(mysqld, options.signal));
   if (pluginDir === null) return unusable('it does not report its plugin directory (plugin-dir)');
-  const missing = await missingPlugins(pluginDir);
+  const missing = missingPlugins(pluginDir);
   if (missing.length > 0) {
     return unusable(`plugins are missing in ${pluginDir}: ${missing.join(', ')}`);
   }
@@ -71,26 +72,16 @@ export async function isMysqlClient(
   signal?: AbortSignal | undefined,
 ): Promise<boolean> {
   const output = await outputOf(client, ['--no-defaults', '--version'], signal);
-  return typeof output === 'string' && whyUnusableClient(output) === null;
-}
-
-function whyUnusableClient(output: string): string | null {
-  const version = parseMysqldVersion(output);
-  return version === null ? 'unknown' : whyUnusable(version);
+  const version = typeof output === 'string' ? parseMysqldVersion(output) : null;
+  return version !== null && whyUnusable(version) === null;
 }
 
 async function readPluginDir(
   mysqld: CommandSpec,
   signal: AbortSignal | undefined,
 ): Promise<string | null> {
-  const asRoot = process.getuid?.() === 0 ? ['--user=root'] : [];
-  const output = await outputOf(
-    mysqld,
-    ['--no-defaults', ...asRoot, '--verbose', '--help'],
-    signal,
-  );
-  if (typeof output !== 'string') return null;
-  return /^plugin-dir\s+(\S.*?)\/?\s*$/m.exec(output)?.[1] ?? null;
+  const output = await outputOf(mysqld, HELP_ARGS, signal);
+  return typeof output === 'string' ? parsePluginDir(output) : null;
 }
 
 async function outputOf(
@@ -104,7 +95,7 @@ async function outputOf(
     return unusable(`it exits with ${result.code ?? 'a signal'}: ${firstLine(result.stderr)}`);
   } catch (error) {
     signal?.throwIfAborted();
-    return unusable(`it does not start: ${error instanceof Error ? error.message : String(error)}`);
+    return unusable(`it does not start: ${messageOf(error)}`);
   }
 }
 

@@ -1,5 +1,6 @@
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { nullIfMissing } from '@radondb/runtime/files';
 import { createWorkDir, markerPath } from '../cache.ts';
 import { inspectMysqld } from './inspect.ts';
 import { describePrivateRoot } from './private-root.ts';
@@ -28,8 +29,6 @@ export async function installRoot(
   await writeFile(markerPath(root), `${JSON.stringify({ version, notes }, null, 2)}\n`);
   const target = join(cacheDir, `mysql-${version}-${arch.name}`);
   // An existing folder of that name is damaged, or the search would have taken it.
-  await rename(target, join(work.path, 'damaged')).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT') throw error;
-  });
+  await rename(target, join(work.path, 'damaged')).catch(nullIfMissing);
   await rename(root, target);
 }

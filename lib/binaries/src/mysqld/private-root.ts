@@ -1,21 +1,18 @@
 import { existsSync } from 'node:fs';
-import { access, lstat, mkdir, symlink } from 'node:fs/promises';
+import { lstat, mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CommandSpec } from '../command.ts';
 import type { DebianArchitecture } from './platform.ts';
+import type { MysqlInstallation } from './types.ts';
 import { SUPPORTED_SERIES } from './version.ts';
 
 /**
  * The commands and paths inside a folder into which Debian's packages or an image were unpacked.
  */
-export type PrivateRoot = {
-  readonly mysqld: CommandSpec;
-  readonly mysql: CommandSpec;
-  readonly mysqlbinlog: CommandSpec;
-  readonly mysqldump: CommandSpec;
-  readonly pluginDir: string;
-  readonly serverArgs: readonly string[];
-};
+export type PrivateRoot = Pick<
+  MysqlInstallation,
+  'mysqld' | 'mysql' | 'mysqlbinlog' | 'mysqldump' | 'pluginDir' | 'serverArgs'
+>;
 
 /**
  * Everything runs through the root's own dynamic loader: its C library differs from the host's,
@@ -29,11 +26,13 @@ export function describePrivateRoot(root: string, arch: DebianArchitecture): Pri
     file: loader.file,
     args: [...loader.args, join(root, path)],
   });
+  const client = (path: string): CommandSpec | null =>
+    existsSync(join(root, path)) ? command(path) : null;
   return {
     mysqld: command('usr/sbin/mysqld'),
-    mysql: command('usr/bin/mysql'),
-    mysqlbinlog: command('usr/bin/mysqlbinlog'),
-    mysqldump: command('usr/bin/mysqldump'),
+    mysql: client('usr/bin/mysql'),
+    mysqlbinlog: client('usr/bin/mysqlbinlog'),
+    mysqldump: client('usr/bin/mysqldump'),
     pluginDir,
     serverArgs: [
       '--secure-file-priv=NULL',
@@ -83,19 +82,7 @@ function oracleLayout(usr: string, arch: DebianArchitecture): Layout {
 export async function linkMergedUsr(root: string): Promise<void> {
   for (const name of ['bin', 'sbin', 'lib', 'lib64']) {
     await mkdir(join(root, 'usr', name), { recursive: true });
-    const isThere = await lstat(join(root, name)).then(
-      () => true,
-      () => false,
-    );
-    if (!isThere) await symlink(join('usr', name), join(root, name));
+    const present = await lstat(join(root, name)).catch(() => null);
+    if (present === null) await symlink(join('usr', name), join(root, name));
   }
-}
-
-/** Returns the command, or null if its program does not exist. */
-export async function existing(command: CommandSpec): Promise<CommandSpec | null> {
-  const program = command.args.at(-1) ?? command.file;
-  return await access(program).then(
-    () => command,
-    () => null,
-  );
 }

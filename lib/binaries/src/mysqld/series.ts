@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { userCacheDir } from '../cache.ts';
 import { runCommand } from '../command.ts';
 import { installFromConda, isIncomplete } from '../conda.ts';
+import { HELP_ARGS, parsePluginDir } from './plugins.ts';
 import { ToolMissingError } from './tool-missing-error.ts';
 import type { MysqlInstallation } from './types.ts';
 import { parseMysqldVersion } from './version.ts';
@@ -96,19 +97,13 @@ function prefixOf(series: string, cacheDir: string): string {
   return join(cacheDir, `series-${series}`);
 }
 
-/** The help text has both the version and the plugin directory. */
 async function helpOf(file: string): Promise<string> {
-  const asRoot = process.getuid?.() === 0 ? ['--user=root'] : [];
-  const args = ['--no-defaults', ...asRoot, '--verbose', '--help'];
-  const result = await runCommand({ file, args: [] }, { args, timeoutMs: 60_000 }).catch(
-    () => null,
-  );
-  return result?.stdout ?? '';
+  const help = runCommand({ file, args: HELP_ARGS }, { timeoutMs: 60_000 });
+  return (await help.catch(() => null))?.stdout ?? '';
 }
 
 /** conda-forge's build of 5.7 reports its prefix instead of its plugin directory. */
 function pluginDirOf(file: string, help: string): string {
   const beside = join(dirname(file), '../lib/plugin');
-  if (existsSync(beside)) return beside;
-  return /^plugin-dir\s+(\S.*?)\/?\s*$/m.exec(help)?.[1] ?? beside;
+  return existsSync(beside) ? beside : (parsePluginDir(help) ?? beside);
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { everyOne } from '@radondb/runtime';
 import { runCommand } from '../command.ts';
 import type { PackageFile } from './print-uris.ts';
 import { ToolMissingError } from './tool-missing-error.ts';
@@ -42,6 +43,5 @@ export async function unpackAll(options: UnpackOptions): Promise<void> {
       options.onPackage(done);
     }
   };
-  const ended = await Promise.allSettled(Array.from({ length: CONCURRENCY }, worker));
-  for (const it of ended) if (it.status === 'rejected') throw it.reason;
+  await everyOne(Array.from({ length: CONCURRENCY }, worker));
 }

@@ -135,8 +135,6 @@ async function seriesPart(series: string, env: NodeJS.ProcessEnv): Promise<Part>
 }
 
 function nodeState(): PartState {
-  const major = Number(process.versions.node.split('.', 1)[0]);
-  if (major < 24) return { found: false, reason: `this is ${process.version}; run npm ci first` };
   return { found: true, from: 'this process', path: process.execPath, version: process.version };
 }
 
