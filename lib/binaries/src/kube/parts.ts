@@ -44,6 +44,8 @@ const ofKubernetes = {
     [`${KUBERNETES_VERSION}.gitMajor`]: version.split('.')[0] ?? '',
     [`${KUBERNETES_VERSION}.gitMinor`]: version.split('.')[1] ?? '',
   }),
+  versionArgs: ['--version'],
+  oldest: FLOOR,
 } as const;
 
 const CONTAINERD = 'github.com/containerd/containerd/v2';
@@ -52,6 +54,7 @@ const ofContainerd = {
   module: CONTAINERD,
   pins: 'containerd',
   linked: (version: string) => ({ [`${CONTAINERD}/version.Version`]: `v${version}` }),
+  versionArgs: ['--version'],
   tags: 'no_btrfs',
   oldest: '2.0',
   purpose: 'npm run nodes',
@@ -88,16 +91,12 @@ export const KUBE_PARTS = {
     main: `${KUBERNETES}/cmd/kube-apiserver`,
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_APISERVER',
-    versionArgs: ['--version'],
-    oldest: FLOOR,
     purpose: 'tests on a real Kubernetes API, npm start -- --kube',
   },
   'kube-controller-manager': {
     main: `${KUBERNETES}/cmd/kube-controller-manager`,
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_CONTROLLER_MANAGER',
-    versionArgs: ['--version'],
-    oldest: FLOOR,
     purpose: 'npm start -- --kube',
   },
   kubectl: {
@@ -112,31 +111,24 @@ export const KUBE_PARTS = {
     main: `${KUBERNETES}/cmd/kube-scheduler`,
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_SCHEDULER',
-    versionArgs: ['--version'],
-    oldest: FLOOR,
     purpose: 'npm run nodes',
   },
   kubelet: {
     main: `${KUBERNETES}/cmd/kubelet`,
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBELET',
-    versionArgs: ['--version'],
-    oldest: FLOOR,
     purpose: 'npm run nodes',
   },
   'kube-proxy': {
     main: `${KUBERNETES}/cmd/kube-proxy`,
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_PROXY',
-    versionArgs: ['--version'],
-    oldest: FLOOR,
     purpose: 'npm run nodes',
   },
   containerd: {
     main: `${CONTAINERD}/cmd/containerd`,
     ...ofContainerd,
     variable: 'RADONDB_CONTAINERD',
-    versionArgs: ['--version'],
   },
   'containerd-shim-runc-v2': {
     main: `${CONTAINERD}/cmd/containerd-shim-runc-v2`,
@@ -148,7 +140,6 @@ export const KUBE_PARTS = {
     main: `${CONTAINERD}/cmd/ctr`,
     ...ofContainerd,
     variable: 'RADONDB_CTR',
-    versionArgs: ['--version'],
   },
   coredns: {
     // A custom build with only the required plugins.

@@ -32,18 +32,13 @@ export async function describeKubeParts(
 
 /** Where a program is from, in words for the report; `env` gives the variable's name. */
 export function describeSource(name: KubePartName, source: KubeSource): string {
-  switch (source) {
-    case 'env':
-      return KUBE_PARTS[name].variable;
-    case 'assets':
-      return 'KUBEBUILDER_ASSETS';
-    case 'path':
-      return 'PATH';
-    case 'cache':
-      return 'user cache';
-    case 'built':
-      return 'built now';
-  }
+  const words = {
+    assets: 'KUBEBUILDER_ASSETS',
+    path: 'PATH',
+    cache: 'user cache',
+    built: 'built now',
+  };
+  return source === 'env' ? KUBE_PARTS[name].variable : words[source];
 }
 
 const WORDS: Readonly<Record<BuildProgress['step'], string>> = {
