@@ -2,12 +2,13 @@ import type { Request, Response } from 'express';
 import type { UserInfo } from '../admission/request.ts';
 import { notServed } from '../kinds/registry.ts';
 import type { Resource } from '../kinds/resource.ts';
-import { type Api, type Subresource, served, type WriteRequest } from '../lifecycle/context.ts';
+import { type Api, served, type WriteRequest } from '../lifecycle/context.ts';
 import { create } from '../lifecycle/create.ts';
 import { type Deletion, deleteOptions, remove } from '../lifecycle/delete.ts';
-import { apply, PATCH_TYPES, patch, patchScale } from '../lifecycle/patch.ts';
+import { apply, PATCH_TYPES, type PatchType, patch, patchScale } from '../lifecycle/patch.ts';
 import { asObject } from '../lifecycle/prepare.ts';
 import { rescale, scaleOf } from '../lifecycle/scale.ts';
+import { removeIfThere } from '../lifecycle/system.ts';
 import { replacement, update } from '../lifecycle/update.ts';
 import type { JsonObject, KubeObject } from '../object.ts';
 import {
@@ -27,16 +28,13 @@ import { showList, showObject, type View } from './respond.ts';
 import { watch } from './watch.ts';
 
 /** A resource request with its parsed URL and headers. */
-interface Call {
+interface Call extends Arrival {
   readonly api: Api;
-  readonly request: Request;
-  readonly response: Response;
   readonly resource: Resource;
   readonly path: ResourcePath;
   readonly query: Query;
   readonly view: View;
   readonly write: WriteRequest;
-  readonly signal: AbortSignal;
 }
 
 export interface Arrival {
@@ -52,7 +50,7 @@ export async function handleResource(
   path: ResourcePath,
   arrival: Arrival,
 ): Promise<void> {
-  const { request, response, user, signal } = arrival;
+  const { request } = arrival;
   const resource = api.registry.get(path.group, path.version, path.plural);
   if (!resource.namespaced && path.namespace !== '') throw notServed();
   if (!isServedSubresource(path.subresource)) throw notServed();
@@ -66,39 +64,20 @@ export async function handleResource(
       'only the following media types are accepted: application/json',
     );
   }
-  const query = queryOf(request);
+  const query = Object.fromEntries(new URL(request.url, 'http://localhost').searchParams);
   const view: View = { as, includeObject: includeObjectOf(query['includeObject']), now: api.now() };
-  const write = writeRequest({
-    resource,
-    path,
-    query,
-    request,
-    response,
-    user,
-    subresource: path.subresource,
-  });
+  const write = writeRequest(arrival, resource, { ...path, subresource: path.subresource }, query);
   if (resource.deprecation !== undefined) write.warn(resource.deprecation);
-  const call: Call = { api, request, response, resource, path, query, view, write, signal };
+  const call: Call = { ...arrival, api, resource, path, query, view, write };
   await (path.name === '' ? onCollection(call) : onObject(call));
 }
 
-function queryOf(request: Request): Query {
-  const entries = new URL(request.url, 'http://localhost').searchParams;
-  return Object.fromEntries(entries);
-}
-
-interface WriteSource {
-  readonly resource: Resource;
-  readonly path: ResourcePath;
-  readonly query: Query;
-  readonly request: Request;
-  readonly response: Response;
-  readonly user: UserInfo;
-  readonly subresource: Subresource;
-}
-
-function writeRequest(source: WriteSource): WriteRequest {
-  const { resource, path, query, request, response, user, subresource } = source;
+function writeRequest(
+  { request, response, user }: Arrival,
+  resource: Resource,
+  { namespace, name, subresource }: Pick<WriteRequest, 'namespace' | 'name' | 'subresource'>,
+  query: Query,
+): WriteRequest {
   const isApply = contentTypeOf(request) === 'application/apply-patch+yaml';
   const agent = (request.headers['user-agent'] ?? 'unknown').split('/')[0] ?? 'unknown';
   const dryRun = query['dryRun'];
@@ -108,8 +87,8 @@ function writeRequest(source: WriteSource): WriteRequest {
   const validation = query['fieldValidation'];
   return {
     resource,
-    namespace: path.namespace,
-    name: path.name,
+    namespace,
+    name,
     subresource,
     user,
     dryRun: dryRun === 'All',
@@ -149,7 +128,7 @@ async function onCollection(call: Call): Promise<void> {
       const { items, metadata } = list(api.store, resource, path.namespace, query);
       for (const { metadata: item } of items) {
         const one = { ...write, name: item.name, namespace: item.namespace ?? '' };
-        await remove(api, one, options).catch(ignoreGone);
+        await removeIfThere(api, one, options);
       }
       response.json(showList(resource, items, metadata, view));
       return;
@@ -159,16 +138,9 @@ async function onCollection(call: Call): Promise<void> {
   }
 }
 
-function ignoreGone(error: unknown): void {
-  if (!(error instanceof StatusError) || error.status.code !== 404) throw error as Error;
-}
-
 async function onObject(call: Call): Promise<void> {
   const { api, request, response, resource, path, query, view, write } = call;
-  if (path.subresource === 'scale') {
-    await onScale(call);
-    return;
-  }
+  if (path.subresource === 'scale') return await onScale(call);
   switch (request.method) {
     case 'GET': {
       if (query['watch'] === 'true') {
@@ -219,50 +191,30 @@ function deletionAnswer({ resource, path, view }: Call, { object, gone }: Deleti
   };
 }
 
-function patchTypeOf({ request }: Call): keyof typeof PATCH_TYPES {
+function patchTypeOf(request: Request): PatchType {
   const type = contentTypeOf(request);
   if (!Object.hasOwn(PATCH_TYPES, type)) throw unsupportedMediaType(Object.keys(PATCH_TYPES));
-  return type;
+  return PATCH_TYPES[type] as PatchType;
 }
 
 async function onPatch(call: Call): Promise<{ object: KubeObject; created: boolean }> {
   const { api, request, query, write } = call;
-  const type = PATCH_TYPES[patchTypeOf(call)];
+  const type = patchTypeOf(request);
   const body = await readBody(request);
   if (type === 'apply') return await apply(api, write, body, query['force'] === 'true');
-  return { object: await patch(api, write, type ?? 'merge', body), created: false };
+  return { object: await patch(api, write, type, body), created: false };
 }
 
 async function onScale(call: Call): Promise<void> {
   const { api, request, response, resource, write } = call;
-  const change = { ...write, fieldManager: write.fieldManager };
   if (request.method === 'GET') {
     response.json(scaleOf(resource, read(call)));
     return;
   }
-  const type = request.method === 'PATCH' ? PATCH_TYPES[patchTypeOf(call)] : undefined;
+  const type = request.method === 'PATCH' ? patchTypeOf(request) : null;
   const body = await readBody(request);
-  if (request.method === 'PATCH') {
-    if (type === 'apply' || type === undefined)
-      throw unsupportedMediaType(Object.keys(PATCH_TYPES));
-    const patchKind = type;
-    const object = await update(
-      api,
-      change,
-      rescale(write, (scale) => patchScale(scale, patchKind, body)),
-    );
-    response.json(scaleOf(resource, object));
-    return;
-  }
-  if (request.method !== 'PUT') throw methodNotAllowed();
-  response.json(
-    scaleOf(
-      resource,
-      await update(
-        api,
-        change,
-        rescale(write, () => body),
-      ),
-    ),
-  );
+  if (type === 'apply') throw unsupportedMediaType(Object.keys(PATCH_TYPES));
+  if (type === null && request.method !== 'PUT') throw methodNotAllowed();
+  const change = rescale(write, (scale) => (type === null ? body : patchScale(scale, type, body)));
+  response.json(scaleOf(resource, await update(api, write, change)));
 }
