@@ -1,13 +1,4 @@
-export type FieldErrorType =
-  | 'FieldValueInvalid'
-  | 'FieldValueTypeInvalid'
-  | 'FieldValueRequired'
-  | 'FieldValueNotSupported'
-  | 'FieldValueDuplicate'
-  | 'FieldValueForbidden'
-  | 'FieldValueTooLong'
-  | 'FieldValueTooMany'
-  | 'FieldValueNotFound';
+export type FieldErrorType = keyof typeof TYPE_MESSAGES;
 
 /** A validation error of one field. The message omits `value` if it is undefined. */
 export interface FieldError {
@@ -17,7 +8,7 @@ export interface FieldError {
   readonly detail: string;
 }
 
-const TYPE_MESSAGES: Readonly<Record<FieldErrorType, string>> = {
+const TYPE_MESSAGES = {
   FieldValueInvalid: 'Invalid value',
   FieldValueTypeInvalid: 'Invalid value',
   FieldValueRequired: 'Required value',
@@ -53,6 +44,10 @@ export function requiredField(field: string, detail = ''): FieldError {
 
 export function forbiddenField(field: string, detail: string): FieldError {
   return { type: 'FieldValueForbidden', field, detail };
+}
+
+export function duplicateField(field: string, value: unknown): FieldError {
+  return { type: 'FieldValueDuplicate', field, value, detail: '' };
 }
 
 export function unsupportedField(

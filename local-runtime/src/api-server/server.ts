@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { createServer, type Server } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:https';
 import { join } from 'node:path';
 import type { EventLog } from '@radondb/runtime';
 import { LOOPBACK } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
+import { listen } from '@radondb/runtime/http';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { openPki } from '../pki/pki.ts';
 import type { UserInfo } from './admission/request.ts';
@@ -86,7 +86,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   const server = createServer({ key, cert, minVersion: 'TLSv1.2' }, app);
   // Exceed the clients' idle timeout, or the server could close a connection as it is reused.
   server.keepAliveTimeout = KEEP_ALIVE_MS;
-  const url = await listen(server, port);
+  const url = `https://${LOOPBACK}:${await listen(server, { host: LOOPBACK, port })}`;
   started.defer(() => {
     closing.abort();
     server.close();
@@ -122,12 +122,6 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
       return closed;
     },
   };
-}
-
-async function listen(server: Server, port: number): Promise<string> {
-  server.listen(port, LOOPBACK);
-  await once(server, 'listening');
-  return `https://${LOOPBACK}:${(server.address() as AddressInfo).port}`;
 }
 
 async function openTokenKey(path: string): Promise<Buffer> {

@@ -1,19 +1,5 @@
+import type { ApiErrorDetails } from '@radondb/kube';
 import { type FieldError, fieldErrorBody } from './field-error.ts';
-
-export interface StatusCause {
-  reason?: string;
-  message?: string;
-  field?: string;
-}
-
-export interface StatusDetails {
-  name?: string;
-  group?: string;
-  kind?: string;
-  uid?: string;
-  causes?: StatusCause[];
-  retryAfterSeconds?: number;
-}
 
 /** The body of an error response (metav1.Status). */
 export interface Status {
@@ -23,7 +9,7 @@ export interface Status {
   status: 'Success' | 'Failure';
   message?: string;
   reason?: string;
-  details?: StatusDetails;
+  details?: ApiErrorDetails;
   code: number;
 }
 
@@ -38,7 +24,7 @@ export class StatusError extends Error {
   override readonly name = 'StatusError';
   readonly status: Status;
 
-  constructor(code: number, reason: string, message: string, details?: StatusDetails) {
+  constructor(code: number, reason: string, message: string, details?: ApiErrorDetails) {
     super(message);
     this.status = {
       kind: 'Status',
@@ -57,7 +43,7 @@ export function resourceName({ group, plural }: GroupResource): string {
   return group === '' ? plural : `${plural}.${group}`;
 }
 
-export function detailsOf({ group, plural }: GroupResource, name: string): StatusDetails {
+export function detailsOf({ group, plural }: GroupResource, name: string): ApiErrorDetails {
   return { ...(name !== '' && { name }), ...(group !== '' && { group }), kind: plural };
 }
 

@@ -1,17 +1,21 @@
-import { matchesSelector } from '@radondb/api';
-import type { JsonObject, KubeObject } from '../object.ts';
+import type { KubeObject } from '../object.ts';
 import { celErrorText } from '../schema/cel-environment.ts';
 import { forbidden, resourceName, StatusError } from '../status-error.ts';
 import type { Store } from '../store/store.ts';
 import { conditionsHold, type MatchCondition, policyEnvironment, policyVariables } from './cel.ts';
 import { type AdmissionRequest, type Rule, ruleMatches } from './request.ts';
-import { namespaceOf } from './webhooks.ts';
+import { namespaceOf, type Selectors, selects } from './webhooks.ts';
 
-interface MatchResources {
+interface MatchResources extends Selectors {
   readonly resourceRules?: readonly Rule[];
   readonly excludeResourceRules?: readonly Rule[];
-  readonly namespaceSelector?: JsonObject;
-  readonly objectSelector?: JsonObject;
+}
+
+interface Validation {
+  readonly expression: string;
+  readonly message?: string;
+  readonly messageExpression?: string;
+  readonly reason?: string;
 }
 
 interface Policy extends KubeObject {
@@ -20,12 +24,7 @@ interface Policy extends KubeObject {
     matchConstraints?: MatchResources;
     matchConditions?: MatchCondition[];
     variables?: { name: string; expression: string }[];
-    validations?: {
-      expression: string;
-      message?: string;
-      messageExpression?: string;
-      reason?: string;
-    }[];
+    validations?: Validation[];
   };
 }
 
@@ -82,14 +81,7 @@ function matchesRequest(
   if ((needsRules || rules.length > 0) && !rules.some((rule) => ruleMatches(rule, request)))
     return false;
   if (match.excludeResourceRules?.some((rule) => ruleMatches(rule, request)) === true) return false;
-  const namespace = namespaceOf(store, request);
-  const matchesObject = [request.object, request.oldObject].some(
-    (object) => object !== null && matchesSelector(match.objectSelector, object.metadata.labels),
-  );
-  return (
-    matchesObject &&
-    (namespace === undefined || matchesSelector(match.namespaceSelector, namespace.metadata.labels))
-  );
+  return selects(store, match, request);
 }
 
 interface Failure {
@@ -133,10 +125,7 @@ function defineVariables(
   }
 }
 
-function messageOf(
-  validation: { expression: string; message?: string; messageExpression?: string },
-  variables: Record<string, unknown>,
-): string {
+function messageOf(validation: Validation, variables: Record<string, unknown>): string {
   if (validation.messageExpression !== undefined) {
     try {
       const message = policyEnvironment.evaluate(validation.messageExpression, variables);

@@ -1,7 +1,9 @@
+import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import { recordsIn } from '@radondb/api';
-import { timeoutSignal } from '@radondb/runtime';
+import { messageOf, timeoutSignal } from '@radondb/runtime';
+import { readLimited, responseOf } from '@radondb/runtime/http';
 import { isObject, type JsonObject, type KubeObject, valueAt } from '../object.ts';
 import type { Store } from '../store/store.ts';
 
@@ -32,41 +34,25 @@ export async function postReview(
   const { url, serverName } = targetOf(store, config);
   const shown = config.url ?? serviceUrl(config, timeoutSeconds);
   const body = JSON.stringify(review);
-  const answer = await new Promise<{ code: number; text: string }>((resolve, reject) => {
-    const request = httpsRequest(url, {
-      method: 'POST',
-      // SNI does not allow IP addresses. The certificate is still verified against the address.
-      ...(isIP(serverName) === 0 && { servername: serverName }),
-      headers: {
-        'content-type': 'application/json',
-        'content-length': Buffer.byteLength(body),
-        accept: 'application/json',
-      },
-      ...(config.caBundle !== undefined && { ca: Buffer.from(config.caBundle, 'base64') }),
-      signal: timeoutSignal(timeoutSeconds * 1_000),
-    });
-    request.on('error', (cause) => {
-      const why =
-        cause.name === 'AbortError' || cause.name === 'TimeoutError'
-          ? 'context deadline exceeded'
-          : cause.message;
-      reject(new Error(`failed to call webhook: Post "${shown}": ${why}`, { cause }));
-    });
-    request.on('response', (response) => {
-      const chunks: Buffer[] = [];
-      let size = 0;
-      response.on('data', (chunk: Buffer) => {
-        size += chunk.length;
-        if (size > MAX_ANSWER_BYTES) request.destroy(new Error('the answer is too large'));
-        else chunks.push(chunk);
-      });
-      response.on('error', reject);
-      response.on('end', () =>
-        resolve({ code: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }),
-      );
-    });
-    request.end(body);
+  const signal = timeoutSignal(timeoutSeconds * 1_000);
+  const request = httpsRequest(url, {
+    method: 'POST',
+    // SNI does not allow IP addresses. The certificate is still verified against the address.
+    ...(isIP(serverName) === 0 && { servername: serverName }),
+    headers: {
+      'content-type': 'application/json',
+      'content-length': Buffer.byteLength(body),
+      accept: 'application/json',
+    },
+    ...(config.caBundle !== undefined && { ca: Buffer.from(config.caBundle, 'base64') }),
+    signal,
   });
+  const answer = await responseOf(request, body)
+    .then(readAnswer)
+    .catch((cause: unknown) => {
+      const why = signal.aborted ? 'context deadline exceeded' : messageOf(cause);
+      throw new Error(`failed to call webhook: Post "${shown}": ${why}`, { cause });
+    });
   if (answer.code !== 200) {
     throw new Error(
       `failed to call webhook: the server answered ${answer.code}: ${answer.text.slice(0, 200)}`,
@@ -79,6 +65,12 @@ export async function postReview(
     throw new Error('expected response.uid to be that of the request');
   }
   return response;
+}
+
+async function readAnswer(response: IncomingMessage): Promise<{ code: number; text: string }> {
+  const body = await readLimited(response, MAX_ANSWER_BYTES);
+  if (body === null) throw new Error('the answer is too large');
+  return { code: response.statusCode ?? 0, text: body.toString() };
 }
 
 function serviceUrl(config: ClientConfig, timeoutSeconds: number): string {

@@ -1,5 +1,5 @@
 import { matchesSelector } from '@radondb/api';
-import { messageOf } from '@radondb/runtime';
+import { everyOne, messageOf } from '@radondb/runtime';
 import { deepEqual, isObject, type JsonObject, type KubeObject } from '../object.ts';
 import { applyJsonPatch } from '../patch/json-patch.ts';
 import { celErrorText } from '../schema/cel-environment.ts';
@@ -9,13 +9,11 @@ import { conditionsHold, type MatchCondition, policyVariables } from './cel.ts';
 import { type AdmissionRequest, type Rule, ruleMatches } from './request.ts';
 import { type ClientConfig, postReview } from './webhook-client.ts';
 
-interface Webhook {
+interface Webhook extends Selectors {
   readonly name: string;
   readonly clientConfig: ClientConfig;
   readonly rules?: readonly Rule[];
   readonly failurePolicy: 'Fail' | 'Ignore';
-  readonly namespaceSelector?: JsonObject;
-  readonly objectSelector?: JsonObject;
   readonly matchConditions?: readonly MatchCondition[];
   readonly timeoutSeconds: number;
   readonly sideEffects: string;
@@ -39,13 +37,20 @@ function webhooksFor(
     .filter((webhook) => selects(store, webhook, request));
 }
 
-function selects(store: Store, webhook: Webhook, request: AdmissionRequest): boolean {
+/** The selectors of a webhook, or of a policy or its binding. */
+export interface Selectors {
+  readonly namespaceSelector?: JsonObject;
+  readonly objectSelector?: JsonObject;
+}
+
+export function selects(store: Store, selectors: Selectors, request: AdmissionRequest): boolean {
   const namespace = namespaceOf(store, request);
   const inNamespace =
     namespace === undefined ||
-    matchesSelector(webhook.namespaceSelector, namespace.metadata.labels);
+    matchesSelector(selectors.namespaceSelector, namespace.metadata.labels);
   const matchesObject = [request.object, request.oldObject].some(
-    (object) => object !== null && matchesSelector(webhook.objectSelector, object.metadata.labels),
+    (object) =>
+      object !== null && matchesSelector(selectors.objectSelector, object.metadata.labels),
   );
   return inNamespace && matchesObject;
 }
@@ -90,12 +95,8 @@ export async function validate(
   request: AdmissionRequest,
   warn: (text: string) => void,
 ): Promise<void> {
-  const answers = await Promise.allSettled(
-    webhooksFor(store, 'validating', request).map((webhook) =>
-      review(store, webhook, request, warn),
-    ),
-  );
-  for (const answer of answers) if (answer.status === 'rejected') throw answer.reason as Error;
+  const webhooks = webhooksFor(store, 'validating', request);
+  await everyOne(webhooks.map((webhook) => review(store, webhook, request, warn)));
 }
 
 async function review(

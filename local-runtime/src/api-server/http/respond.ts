@@ -1,8 +1,8 @@
 import { messageOf } from '@radondb/runtime';
 import { apiVersionOf, type Resource } from '../kinds/resource.ts';
 import type { JsonObject, KubeObject } from '../object.ts';
-import { type Status, StatusError } from '../status-error.ts';
-import { type IncludeObject, toTable } from '../table/table.ts';
+import { internalError, type Status, StatusError } from '../status-error.ts';
+import { type IncludeObject, partialMetadata, toTable } from '../table/table.ts';
 import type { Representation } from './media-type.ts';
 
 export interface View {
@@ -17,11 +17,7 @@ export function showObject(resource: Resource, object: KubeObject, view: View): 
     case 'object':
       return object;
     case 'metadata':
-      return {
-        kind: 'PartialObjectMetadata',
-        apiVersion: 'meta.k8s.io/v1',
-        metadata: object.metadata,
-      };
+      return partialMetadata(object);
     case 'table':
       return toTable(
         resource,
@@ -65,9 +61,5 @@ function withoutType({ apiVersion: _version, kind: _kind, ...rest }: KubeObject)
 
 /** Converts an error to a Status response. An unexpected error becomes a 500. */
 export function statusOf(error: unknown): Status {
-  if (error instanceof StatusError) return error.status;
-  const message = messageOf(error);
-  return new StatusError(500, 'InternalError', `Internal error occurred: ${message}`, {
-    causes: [{ message }],
-  }).status;
+  return (error instanceof StatusError ? error : internalError(messageOf(error))).status;
 }

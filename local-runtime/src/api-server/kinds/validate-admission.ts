@@ -1,6 +1,12 @@
 import { recordsIn } from '@radondb/api';
 import { policyEnvironment } from '../admission/cel.ts';
-import { type FieldError, forbiddenField, invalidField, requiredField } from '../field-error.ts';
+import {
+  duplicateField,
+  type FieldError,
+  forbiddenField,
+  invalidField,
+  requiredField,
+} from '../field-error.ts';
 import { isObject, type KubeObject, valueAt } from '../object.ts';
 
 /** Each webhook needs a unique name, either a URL or a Service, and conditions that compile. */
@@ -9,14 +15,7 @@ export function validateWebhooks(config: KubeObject): FieldError[] {
   return recordsIn(config['webhooks']).flatMap((webhook, index) => {
     const at = `webhooks[${index}]`;
     const errors: FieldError[] = [];
-    if (seen.has(webhook['name'])) {
-      errors.push({
-        type: 'FieldValueDuplicate',
-        field: `${at}.name`,
-        value: webhook['name'],
-        detail: '',
-      });
-    }
+    if (seen.has(webhook['name'])) errors.push(duplicateField(`${at}.name`, webhook['name']));
     seen.add(webhook['name']);
     const client = isObject(webhook['clientConfig']) ? webhook['clientConfig'] : {};
     if ((client['url'] === undefined) === (client['service'] === undefined)) {

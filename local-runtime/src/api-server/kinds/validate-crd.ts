@@ -62,14 +62,8 @@ export function validateCrd(object: KubeObject, old: KubeObject | null): FieldEr
 }
 
 const TYPES = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
-/** Keywords that a structural schema must not use, with the messages of kube-apiserver. */
-const FORBIDDEN: readonly (readonly [string, string])[] = [
-  ['$ref', 'must be empty'],
-  ['definitions', 'must be empty'],
-  ['dependencies', 'must be empty'],
-  ['patternProperties', 'must be empty'],
-  ['additionalItems', 'must be empty'],
-];
+/** Keywords that a structural schema must not use. */
+const FORBIDDEN = ['$ref', 'definitions', 'dependencies', 'patternProperties', 'additionalItems'];
 const FORBIDDEN_IN_LOGIC = [
   'type',
   'default',
@@ -93,8 +87,8 @@ function validateStructure(
         errors.push(forbiddenField(`${path}.${key}`, 'must be empty to be structural'));
     }
   } else errors.push(...validateTypes(schema, path, place));
-  for (const [key, why] of FORBIDDEN) {
-    if (raw[key] !== undefined) errors.push(forbiddenField(`${path}.${key}`, why));
+  for (const key of FORBIDDEN) {
+    if (raw[key] !== undefined) errors.push(forbiddenField(`${path}.${key}`, 'must be empty'));
   }
   if (raw['uniqueItems'] === true) {
     errors.push(
@@ -190,23 +184,17 @@ function validateDefault(schema: Schema, path: string): FieldError[] {
 function validateRules(schema: Schema, path: string): FieldError[] {
   return (schema['x-kubernetes-validations'] ?? []).flatMap((rule, index) => {
     const at = `${path}.x-kubernetes-validations[${index}]`;
-    const errors: FieldError[] = [];
-    const problem = ruleEnvironment.problem(rule.rule);
-    if (problem !== null)
-      errors.push(invalidField(`${at}.rule`, rule.rule, `compilation failed: ${problem}`));
-    if (rule.messageExpression !== undefined) {
-      const wrong = ruleEnvironment.problem(rule.messageExpression);
-      if (wrong !== null) {
-        errors.push(
-          invalidField(
-            `${at}.messageExpression`,
-            rule.messageExpression,
-            `messageExpression compilation failed: ${wrong}`,
-          ),
-        );
-      }
-    }
-    return errors;
+    const compile = (field: 'rule' | 'messageExpression', failure: string): FieldError[] => {
+      const text = rule[field];
+      const problem = text === undefined ? null : ruleEnvironment.problem(text);
+      return problem === null
+        ? []
+        : [invalidField(`${at}.${field}`, text, `${failure}: ${problem}`)];
+    };
+    return [
+      ...compile('rule', 'compilation failed'),
+      ...compile('messageExpression', 'messageExpression compilation failed'),
+    ];
   });
 }
 

@@ -4,7 +4,7 @@ import { mutate, validate } from '../admission/webhooks.ts';
 import { trackUpdate } from '../apply/server-side-apply.ts';
 import { NAMESPACES } from '../kinds/registry.ts';
 import type { KubeObject, ManagedFieldsEntry } from '../object.ts';
-import { alreadyExists, forbidden, notFound, StatusError } from '../status-error.ts';
+import { alreadyExists, badRequest, forbidden, notFound } from '../status-error.ts';
 import { WriteConflict } from '../store/store.ts';
 import { allocateClusterIp } from './cluster-ip.ts';
 import {
@@ -39,13 +39,8 @@ export async function create(
   requireNamespace(api, request, object);
   fillSystemFields(api, request, object);
   fillDefaults(resource, object);
-  if (object.metadata.resourceVersion) {
-    throw new StatusError(
-      400,
-      'BadRequest',
-      'resourceVersion should not be set on objects to be created',
-    );
-  }
+  if (object.metadata.resourceVersion)
+    throw badRequest('resourceVersion should not be set on objects to be created');
   object.metadata.managedFields = ownership ?? trackUpdate(null, object, writerOf(api, request));
   const mutated = await mutate(
     api.store,

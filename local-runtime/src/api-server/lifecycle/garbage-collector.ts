@@ -77,11 +77,7 @@ export class GarbageCollector {
     if (living.length === 0) {
       const preconditions = object.metadata.uid === undefined ? {} : { uid: object.metadata.uid };
       await removeIfThere(this.#api, request, { propagationPolicy: 'Background', preconditions });
-    } else if (living.length < ownerReferences.length)
-      await this.#keepOwners(
-        key,
-        living.map((one) => one.uid),
-      );
+    } else if (living.length < ownerReferences.length) await this.#keepOwners(key, living);
   }
 
   #dependentsOf(owner: KubeObject): [string, KubeObject][] {
@@ -96,14 +92,12 @@ export class GarbageCollector {
       const others = (dependent.metadata.ownerReferences ?? []).filter(
         (one) => one.uid !== owner.metadata.uid,
       );
-      await this.#keepOwners(
-        key,
-        others.map((one) => one.uid),
-      );
+      await this.#keepOwners(key, others);
     }
   }
 
-  async #keepOwners(key: string, uids: readonly string[]): Promise<void> {
+  async #keepOwners(key: string, owners: readonly { readonly uid: string }[]): Promise<void> {
+    const uids = owners.map((one) => one.uid);
     const object = this.#api.store.latest(key);
     const resource = resourceOfKey(this.#api, key);
     if (object === undefined || resource === undefined) return;

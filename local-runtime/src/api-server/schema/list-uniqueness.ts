@@ -1,4 +1,4 @@
-import type { FieldError } from '../field-error.ts';
+import { duplicateField, type FieldError } from '../field-error.ts';
 import { canonicalJson, isObject } from '../object.ts';
 import { listKeys, propertySchema, type Schema } from './schema.ts';
 import { childPath } from './validate.ts';
@@ -26,14 +26,7 @@ function duplicates(items: unknown[], schema: Schema, path: string): FieldError[
   for (const [index, item] of items.entries()) {
     const identity = kind === 'map' && isObject(item) ? listKeys(schema, item) : item;
     const text = canonicalJson(identity);
-    if (seen.has(text)) {
-      errors.push({
-        type: 'FieldValueDuplicate',
-        field: `${path}[${index}]`,
-        value: identity,
-        detail: '',
-      });
-    }
+    if (seen.has(text)) errors.push(duplicateField(`${path}[${index}]`, identity));
     seen.add(text);
   }
   return errors;

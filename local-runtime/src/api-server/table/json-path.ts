@@ -1,4 +1,4 @@
-import { deepEqual, isObject } from '../object.ts';
+import { deepEqual, isObject, valueAt } from '../object.ts';
 
 /** A JSONPath step. A filter compares a property with a literal. */
 type Step =
@@ -63,14 +63,7 @@ function follow(value: unknown, step: Step): unknown[] {
       return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [];
     case 'filter':
       return Array.isArray(value)
-        ? value.filter((item) => deepEqual(at(item, step.path), step.value) !== step.negated)
+        ? value.filter((item) => deepEqual(valueAt(item, step.path), step.value) !== step.negated)
         : [];
   }
-}
-
-function at(value: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>(
-    (current, key) => (isObject(current) ? current[key] : undefined),
-    value,
-  );
 }

@@ -29,7 +29,8 @@ export function toTable(
     columnDefinitions: columnDefinitions(resource),
     rows: objects.map((object) => ({
       cells: cells(resource, object, options.now),
-      ...(options.includeObject !== 'None' && { object: embedded(object, options.includeObject) }),
+      ...(options.includeObject === 'Object' && { object }),
+      ...(options.includeObject === 'Metadata' && { object: partialMetadata(object) }),
     })),
   };
 }
@@ -87,8 +88,7 @@ function cell(column: PrinterColumn, object: KubeObject, now: number, resource: 
   }
 }
 
-function embedded(object: KubeObject, include: IncludeObject): JsonObject {
-  if (include === 'Object') return object;
+export function partialMetadata(object: KubeObject): JsonObject {
   return { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata: object.metadata };
 }
 
