@@ -42,9 +42,7 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
     env: options.env,
     signal: options.signal,
     onProgress: options.onProgress,
-    agentBundle: programs.agent,
-    workerBundle: programs.worker,
-    installBundle: programs.install,
+    programs,
   });
   const podFolder = ({ metadata }: KubeObject): string =>
     join(layout.node, 'pods', metadata.namespace ?? '', metadata.name, metadata.uid);

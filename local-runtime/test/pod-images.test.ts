@@ -20,9 +20,12 @@ async function aMachine(t, version: string) {
     onProgress: () => {},
     setpriv: null,
     agentImage: 'agent',
-    agentBundle: 'agent',
-    workerBundle: 'worker',
-    installBundle: 'install',
+    programs: {
+      agent: 'agent',
+      worker: 'worker',
+      install: 'install',
+      controlPlane: 'control-plane',
+    },
   });
   const run = async (name: string) =>
     (await runCommand({ file: join(await rootOf(name), 'usr/sbin/mysqld'), args: [] })).stdout;

@@ -15,21 +15,19 @@ export function namedPorts(cluster: string, { ports }: LocalState): readonly Nam
 
 /** @throws PortInUseError that lists the clusters' saved ports that another process uses */
 export async function requireKeptPorts(layout: DataFolderLayout): Promise<void> {
+  await requireFreePorts(await keptPorts(layout));
+}
+
+/** The ports that are assigned to the clusters of this data folder, running or not. */
+export async function pickedPorts(layout: DataFolderLayout): Promise<ReadonlySet<number>> {
+  return new Set((await keptPorts(layout)).map(({ port }) => port));
+}
+
+async function keptPorts(layout: DataFolderLayout): Promise<readonly NamedPort[]> {
   const all: NamedPort[] = [];
   for (const { name, files } of await clusterFolders(layout)) {
     const state = await readLocalState(files.stateFile);
     if (state !== null) all.push(...namedPorts(name, state));
   }
-  await requireFreePorts(all);
-}
-
-/** The ports that are assigned to the clusters of this data folder, running or not. */
-export async function pickedPorts(layout: DataFolderLayout): Promise<ReadonlySet<number>> {
-  const ports = new Set<number>();
-  for (const { name, files } of await clusterFolders(layout)) {
-    const state = await readLocalState(files.stateFile);
-    if (state === null) continue;
-    for (const { port } of namedPorts(name, state)) ports.add(port);
-  }
-  return ports;
+  return all;
 }

@@ -1,4 +1,5 @@
-import { createKubeClient, createTransport, type KubeClient, retryThrottled } from '@radondb/kube';
+import { createKubeClient, type KubeClient, retryThrottled } from '@radondb/kube';
+import { tokenTransport } from '../kube/service-account-token.ts';
 import type { ApiAddress } from './supervise.ts';
 
 /** A client of an API server whose token and certificate are known. */
@@ -6,15 +7,7 @@ export function clientOf(api: Pick<ApiAddress, 'url' | 'token' | 'caPem'>): {
   readonly client: KubeClient;
   close(): void;
 } {
-  const credentials = {
-    headers: { authorization: `Bearer ${api.token}` },
-    tls: { ca: api.caPem },
-  };
-  const transport = createTransport({
-    server: new URL(api.url),
-    credentials: () => Promise.resolve(credentials),
-    refresh: () => {},
-  });
+  const transport = tokenTransport(api);
   return {
     client: createKubeClient({ transport: retryThrottled(transport) }),
     close: () => transport.close(),

@@ -178,28 +178,17 @@ type StartupReport =
   | { readonly type: 'failed'; readonly message: string; readonly code?: string };
 
 async function waitForStartup(child: ChildProcess): Promise<ApiAddress> {
-  return await new Promise<ApiAddress>((resolve, reject) => {
-    const timer = setTimeout(
-      () =>
-        reject(
-          new RuntimeFailedError(`The Kubernetes API did not start within ${READY_WITHIN_MS} ms`),
-        ),
-      READY_WITHIN_MS,
-    );
-    const done = (): void => clearTimeout(timer);
-    child.once('message', (report: StartupReport) => {
-      done();
-      if (report.type === 'ready') resolve(report);
-      else if (report.code === 'EADDRINUSE') reject(new PortInUseError(report.message));
-      else reject(new RuntimeFailedError(`The Kubernetes API failed to start: ${report.message}`));
-    });
-    child.once('error', (error) => {
-      done();
-      reject(error);
-    });
-    child.once('exit', (code, signal) => {
-      done();
-      reject(new RuntimeFailedError(`The Kubernetes API exited (${signal ?? code}): see its log`));
-    });
+  const { promise, resolve, reject } = Promise.withResolvers<ApiAddress>();
+  const late = `The Kubernetes API did not start within ${READY_WITHIN_MS} ms`;
+  using _timer = setTimeout(() => reject(new RuntimeFailedError(late)), READY_WITHIN_MS);
+  child.once('message', (report: StartupReport) => {
+    if (report.type === 'ready') resolve(report);
+    else if (report.code === 'EADDRINUSE') reject(new PortInUseError(report.message));
+    else reject(new RuntimeFailedError(`The Kubernetes API failed to start: ${report.message}`));
   });
+  child.once('error', reject);
+  child.once('exit', (code, signal) => {
+    reject(new RuntimeFailedError(`The Kubernetes API exited (${signal ?? code}): see its log`));
+  });
+  return await promise;
 }

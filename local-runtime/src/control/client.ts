@@ -1,7 +1,6 @@
 import { request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import {
-  isRecord,
   type MysqlCluster,
   parseApiError,
   parseSwitchoverAnswer,
@@ -45,53 +44,41 @@ export async function connectRuntime(layout: DataFolderLayout): Promise<RuntimeC
 }
 
 function runtimeClient(address: ControlAddress): RuntimeClient {
-  const ask = (method: string, path: string, options?: AskOptions): Promise<unknown> =>
-    send(address, method, path, options ?? {});
+  const list = async <T>(path: string): Promise<readonly T[]> =>
+    ((await send(address, 'GET', path)) as { readonly items: T[] }).items;
   return {
     // Unlike an agent, the server has the same version, so its responses are not validated.
-    info: async () => (await ask('GET', '/v1/info')) as RuntimeInfo,
-    clusters: async () => {
-      const answer = await ask('GET', '/v1/clusters');
-      return isRecord(answer) ? (answer['items'] as readonly MysqlCluster[]) : [];
-    },
-    views: async () => {
-      const answer = await ask('GET', '/v1/views');
-      return isRecord(answer) ? (answer['items'] as readonly ClusterView[]) : [];
-    },
+    info: async () => (await send(address, 'GET', '/v1/info')) as RuntimeInfo,
+    clusters: () => list('/v1/clusters'),
+    views: () => list('/v1/views'),
     switchover: async (cluster, order) => {
       const path = `/v1/clusters/${encodeURIComponent(cluster)}/switchover`;
       const withinMs = order.timeoutMs + ANSWER_WITHIN_MS;
-      return parseSwitchoverAnswer(await ask('POST', path, { body: order, withinMs }));
+      return parseSwitchoverAnswer(await send(address, 'POST', path, { body: order, withinMs }));
     },
     down: async () => {
-      await ask('POST', '/v1/down');
+      await send(address, 'POST', '/v1/down');
     },
   };
-}
-
-interface AskOptions {
-  readonly body?: object;
-  readonly withinMs?: number;
 }
 
 async function send(
   address: ControlAddress,
   method: string,
   path: string,
-  options: AskOptions,
+  { body, withinMs = ANSWER_WITHIN_MS }: { body?: object; withinMs?: number } = {},
 ): Promise<unknown> {
-  const withinMs = options.withinMs ?? ANSWER_WITHIN_MS;
   const target =
     address.kind === 'socket'
       ? { socketPath: address.path }
       : { host: LOOPBACK, port: address.port };
   const headers = {
     ...(address.kind === 'port' && { authorization: `Bearer ${address.token}` }),
-    ...(options.body && { 'content-type': 'application/json' }),
+    ...(body && { 'content-type': 'application/json' }),
   };
   const signal = timeoutSignal(withinMs);
   const outgoing = request({ ...target, method, path, headers, signal });
-  const response = await responseOf(outgoing, options.body && JSON.stringify(options.body)).catch(
+  const response = await responseOf(outgoing, body && JSON.stringify(body)).catch(
     (cause: unknown) => {
       if (!signal.aborted) throw cause;
       const message = `The local runtime did not answer within ${withinMs / 1_000} s`;

@@ -88,8 +88,10 @@ async function takeGuard(layout: DataFolderLayout): Promise<Server> {
   const name = createHash('sha256').update(layout.root).digest('hex').slice(0, 32);
   const deadline = performance.now() + 5_000;
   for (;;) {
+    const server = createServer();
     try {
-      return await listenAbstract(`\0radondb-box-${name}`);
+      await listen(server, { path: `\0radondb-box-${name}` });
+      return server;
     } catch (error) {
       if (codeOf(error) !== 'EADDRINUSE') throw error;
       if (performance.now() > deadline) {
@@ -98,10 +100,4 @@ async function takeGuard(layout: DataFolderLayout): Promise<Server> {
       await sleep(20);
     }
   }
-}
-
-async function listenAbstract(path: string): Promise<Server> {
-  const server = createServer();
-  await listen(server, { path });
-  return server;
 }

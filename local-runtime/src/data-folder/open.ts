@@ -91,20 +91,20 @@ function checkFormat(layout: DataFolderLayout, content: unknown): void {
   }
 }
 
+const REASONS: Readonly<Record<string, string>> = {
+  EROFS: 'it is on a read-only file system',
+  EACCES: 'permission denied',
+  EPERM: 'permission denied',
+  ENOTDIR: 'it is not a folder',
+  EEXIST: 'it is not a folder',
+  ENOSPC: 'there is no space left',
+  EDQUOT: 'there is no space left',
+};
+
 /** Converts a known file system error to a MachineError with advice. Returns others unchanged. */
 export function folderError(root: string, error: unknown): unknown {
-  const code = codeOf(error);
-  const reason =
-    code === 'EROFS'
-      ? 'it is on a read-only file system'
-      : code === 'EACCES' || code === 'EPERM'
-        ? 'permission denied'
-        : code === 'ENOTDIR' || code === 'EEXIST'
-          ? 'it is not a folder'
-          : code === 'ENOSPC' || code === 'EDQUOT'
-            ? 'there is no space left'
-            : null;
-  if (reason === null) return error;
+  const reason = REASONS[codeOf(error)];
+  if (reason === undefined) return error;
   return new MachineError(
     `The data folder ${root} cannot be used: ${reason}. Choose another with --data or RADONDB_DATA. (${messageOf(error)})`,
     { cause: error },

@@ -1,27 +1,34 @@
 /** Requests a service account token through the TokenRequest API, as a kubelet does. */
 
-import { isRecord } from '@radondb/api';
-import { createTransport } from '@radondb/kube';
+import { recordOf } from '@radondb/api';
+import { createTransport, type Transport } from '@radondb/kube';
 
 /** The token stays in one user's data folder, and should last as long as that folder. */
 const EXPIRATION_SECONDS = 10 * 365 * 24 * 3_600;
 const ANSWER_WITHIN_MS = 10_000;
 
+interface TokenAccess {
+  readonly url: string;
+  readonly token: string;
+  readonly caPem: string;
+}
+
+export function tokenTransport({ url, token, caPem: ca }: TokenAccess): Transport {
+  const credentials = { headers: { authorization: `Bearer ${token}` }, tls: { ca } };
+  return createTransport({
+    server: new URL(url),
+    credentials: async () => credentials,
+    refresh: () => {},
+  });
+}
+
 /** @throws the abort reason, or an Error with the response of the API server */
 export async function requestServiceAccountToken(
-  api: { readonly url: string; readonly token: string; readonly caPem: string },
+  api: TokenAccess,
   account: { readonly namespace: string; readonly name: string },
   signal: AbortSignal,
 ): Promise<string> {
-  const transport = createTransport({
-    server: new URL(api.url),
-    credentials: async () =>
-      await Promise.resolve({
-        headers: { authorization: `Bearer ${api.token}` },
-        tls: { ca: api.caPem },
-      }),
-    refresh: () => {},
-  });
+  const transport = tokenTransport(api);
   const [namespace, name] = [account.namespace, account.name].map(encodeURIComponent);
   try {
     const { status, text } = await transport.send({
@@ -37,16 +44,10 @@ export async function requestServiceAccountToken(
       timeoutMs: ANSWER_WITHIN_MS,
       idempotent: true,
     });
-    const token = status < 300 ? tokenIn(JSON.parse(text)) : null;
-    if (token !== null) return token;
+    const token = status < 300 && recordOf(recordOf(JSON.parse(text))['status'])['token'];
+    if (typeof token === 'string') return token;
     throw new Error(`no token for ${account.namespace}/${account.name}: ${status} ${text}`);
   } finally {
     transport.close();
   }
-}
-
-function tokenIn(answer: unknown): string | null {
-  const status = isRecord(answer) ? answer['status'] : null;
-  const token = isRecord(status) ? status['token'] : null;
-  return typeof token === 'string' ? token : null;
 }

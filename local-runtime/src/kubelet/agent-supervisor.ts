@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { rm } from 'node:fs/promises';
+import type { CommandSpec } from '@radondb/binaries';
 import { messageOf, pause } from '@radondb/runtime';
 import { ioBytesOfChildren } from '../processes/proc.ts';
 import { whenStalled } from '../processes/when-stalled.ts';
 import { lastLines, openAgentLog, rotateAgentLog } from './agent-log.ts';
 import { createBackoff } from './backoff.ts';
-import { clearFatal, EX_CONFIG, readFatal } from './fatal.ts';
+import { EX_CONFIG, readFatal } from './fatal.ts';
 import { plainLogLine } from './plain-log-line.ts';
-import type { CommandSpec } from '@radondb/binaries';
 
 /** What is known of one agent process. */
 export type AgentState =
@@ -98,7 +99,8 @@ export class AgentSupervisor {
   }
 
   async #run(): Promise<void> {
-    await clearFatal(this.#options.fatalFile);
+    // The cause of an earlier run's fatal error may have been fixed.
+    await rm(this.#options.fatalFile, { force: true });
     for (let restarts = 0; !this.#stop.signal.aborted; restarts += 1) {
       const started = performance.now();
       const exit = await this.#runOnce(restarts);

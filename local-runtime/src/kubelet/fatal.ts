@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises';
 import { isRecord } from '@radondb/api';
 import { readJson } from '../files/read-json.ts';
 
@@ -11,9 +10,4 @@ export async function readFatal(path: string): Promise<string | null> {
   if (value === null) return null;
   const message = isRecord(value) ? value['message'] : undefined;
   return typeof message === 'string' ? message : JSON.stringify(value);
-}
-
-/** Removes the fatal error of an earlier run, whose cause may have been fixed. */
-export async function clearFatal(path: string): Promise<void> {
-  await rm(path, { force: true });
 }

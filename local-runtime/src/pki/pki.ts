@@ -18,15 +18,11 @@ export interface TlsFiles {
   readonly keyFile: string;
 }
 
-/** The common name of the local user's certificate, which has the operator role at the agents. */
-export const OPERATOR = 'operator/local';
-
 const RENEW_MS = 365 * 86_400_000;
 
 /** Issues certificates from the CA of a data folder. Keys are readable only by their owner. */
 export interface Pki {
   member(name: string): Promise<TlsFiles>;
-  operator(): Promise<TlsFiles>;
 }
 
 /** Reads or creates the CA of a data folder. */
@@ -36,16 +32,13 @@ export async function openPki(folder: string): Promise<Pki> {
   const authority = await readOrIssue(caFile, join(folder, 'ca.key'), null, () =>
     issueAuthority('RadonDB MySQL, local authority'),
   );
-  const leaf = async (file: string, commonName: string, names: string[]): Promise<TlsFiles> => {
-    const certFile = join(folder, `${file}.crt`);
-    const keyFile = join(folder, `${file}.key`);
-    await readOrIssue(certFile, keyFile, authority, () => issueLeaf(authority, commonName, names));
-    return { caFile, certFile, keyFile };
-  };
   return {
-    // Member names end in `-N`, so their files cannot collide with those of `operator`.
-    member: (name) => leaf(name, `member/${name}`, ['localhost', name]),
-    operator: () => leaf('operator', OPERATOR, ['localhost']),
+    async member(name) {
+      const [certFile, keyFile] = [join(folder, `${name}.crt`), join(folder, `${name}.key`)];
+      const issue = () => issueLeaf(authority, `member/${name}`, ['localhost', name]);
+      await readOrIssue(certFile, keyFile, authority, issue);
+      return { caFile, certFile, keyFile };
+    },
   };
 }
 

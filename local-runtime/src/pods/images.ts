@@ -10,6 +10,7 @@ import {
 } from '@radondb/binaries';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { seriesOfImage } from '../image-series.ts';
+import type { Programs } from '../programs.ts';
 import { UnsupportedPodError } from './container-process.ts';
 
 export interface ImageOptions {
@@ -27,10 +28,7 @@ export interface ImageOptions {
    */
   readonly setpriv: string | null;
   readonly agentImage: string;
-  /** The paths of the bundled agent, worker and installer. */
-  readonly agentBundle: string;
-  readonly workerBundle: string;
-  readonly installBundle: string;
+  readonly programs: Programs;
 }
 
 /**
@@ -43,9 +41,8 @@ export async function prepareImages(
   const { folder, agentImage, mysqld } = options;
   const agent = join(folder, 'agent');
   await link(process.execPath, join(agent, 'radondb', 'node'));
-  await link(options.agentBundle, join(agent, 'radondb', 'agent.mjs'));
-  await link(options.workerBundle, join(agent, 'radondb', 'worker.mjs'));
-  await link(options.installBundle, join(agent, 'radondb', 'install.mjs'));
+  for (const name of ['agent', 'worker', 'install'] as const)
+    await link(options.programs[name], join(agent, 'radondb', `${name}.mjs`));
   const roots = new Map<string | undefined, Promise<string>>();
   const failures = new Map<string, string>();
   const own = seriesOf(mysqld.version);

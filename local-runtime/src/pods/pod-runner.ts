@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { KubeClient, KubeObject } from '@radondb/kube';
-import { messageOf } from '@radondb/runtime';
+import { messageOf, Turn } from '@radondb/runtime';
 import { type Container, podSpecOf } from '../kube/pod-spec.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import {
@@ -60,8 +60,8 @@ export class PodRunner {
     reason: 'ContainerCreating',
     message: '',
   };
-  /** The last queued update of the volumes. Updates run in sequence, and this never rejects. */
-  #refreshing: Promise<unknown> = Promise.resolve();
+  /** Updates of the volumes run in sequence. */
+  readonly #refreshes = new Turn();
   #starting: Promise<void> = Promise.resolve();
   /** Set by the kubelet, so that it terminates the pod only once. */
   ending = false;
@@ -105,12 +105,9 @@ export class PodRunner {
     const { client, folders } = this.#options;
     const { signal } = this.#end;
     if (signal.aborted) return;
-    const before = this.#refreshing;
-    const refreshing = before.then(async () => {
+    await this.#refreshes.take(async () => {
       if (!signal.aborted) await refreshVolumes(this.#pod, folders, { client, signal });
     });
-    this.#refreshing = refreshing.catch(() => {});
-    await refreshing;
   }
 
   status() {
@@ -147,7 +144,7 @@ export class PodRunner {
     await this.#starting;
     await Promise.all(this.#containers.map((it) => it.stop(graceMs, signal)));
     // The caller removes the folder next, so volume updates must have finished.
-    await this.#refreshing;
+    await this.#refreshes.take(async () => {});
   }
 
   kill(): void {

@@ -12,53 +12,42 @@ export interface VolumeFolders {
   readonly claimFolder: (claim: string) => string;
 }
 
+type Access = { readonly client: KubeClient; readonly signal: AbortSignal };
+
 /** @throws ApiError if a required ConfigMap or Secret does not exist */
 export async function prepareVolumes(
   pod: KubeObject,
-  folders: VolumeFolders,
-  options: { readonly client: KubeClient; readonly signal: AbortSignal },
+  { podFolder, claimFolder }: VolumeFolders,
+  api: Access,
 ): Promise<ReadonlyMap<string, string>> {
   const made = new Map<string, string>();
   for (const volume of podSpecOf(pod).volumes ?? []) {
-    made.set(volume.name, await prepare(pod, volume, folders, options));
+    const claim = volume.persistentVolumeClaim?.claimName;
+    const folder = claim === undefined ? join(podFolder, volume.name) : claimFolder(claim);
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    const files = await filesOf(pod, volume, api);
+    if (files !== null) await project(folder, files);
+    made.set(volume.name, folder);
   }
   return made;
 }
 
-/** Brings the files of ConfigMaps and Secrets up to date. @returns whether anything changed */
+/** Brings the files of ConfigMaps and Secrets up to date. */
 export async function refreshVolumes(
   pod: KubeObject,
   folders: VolumeFolders,
-  options: { readonly client: KubeClient; readonly signal: AbortSignal },
-): Promise<boolean> {
-  let changed = false;
+  api: Access,
+): Promise<void> {
   for (const volume of podSpecOf(pod).volumes ?? []) {
-    const files = await filesOf(pod, volume, options);
-    if (files === null) continue;
-    const folder = join(folders.podFolder, volume.name);
-    changed = (await project(folder, files)) || changed;
+    const files = await filesOf(pod, volume, api);
+    if (files !== null) await project(join(folders.podFolder, volume.name), files);
   }
-  return changed;
-}
-
-async function prepare(
-  pod: KubeObject,
-  volume: Volume,
-  { podFolder, claimFolder }: VolumeFolders,
-  options: { readonly client: KubeClient; readonly signal: AbortSignal },
-): Promise<string> {
-  const claim = volume.persistentVolumeClaim?.claimName;
-  const folder = claim === undefined ? join(podFolder, volume.name) : claimFolder(claim);
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  const files = await filesOf(pod, volume, options);
-  if (files !== null) await project(folder, files);
-  return folder;
 }
 
 async function filesOf(
   { metadata: { namespace } }: KubeObject,
   { configMap, secret }: Volume,
-  { client, signal }: { readonly client: KubeClient; readonly signal: AbortSignal },
+  { client, signal }: Access,
 ): Promise<ReadonlyMap<string, Buffer> | null> {
   const name = configMap?.name ?? secret?.secretName;
   if (name === undefined) return null;

@@ -27,10 +27,7 @@ export async function pickClusterPorts(
 ): Promise<ClusterPorts> {
   const used = new Set(taken);
   const primary = await takePair(used);
-  const ports: Record<string, number> = {};
-  for (const member of members)
-    ports[member] = await takeFreePort(randomInt(...MEMBERS_RANGE), used);
-  return { primary, replicas: primary + 1, members: ports };
+  return await withMemberPorts({ primary, replicas: primary + 1, members: {} }, members, used);
 }
 
 /** Adds a port for each member that has none yet. */

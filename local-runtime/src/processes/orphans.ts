@@ -55,12 +55,8 @@ function namesFileBelow(argument: string, folder: string): boolean {
  */
 export async function endProcessesOfKube(folder: string): Promise<number> {
   const found = (await findOrphans(folder)).filter(({ kind }) => kind === 'kubernetes');
-  signalAll(found, 'SIGKILL');
-  const left = await waitForEnd(found, 10_000);
-  if (left.length === 0) return found.length;
-  throw new MachineError(
-    `Cannot stop the processes of an earlier run. Run: kill -9 ${left.map(({ pid }) => pid).join(' ')}`,
-  );
+  requireEnded(await killAll(found));
+  return found.length;
 }
 
 /**
@@ -77,11 +73,18 @@ export async function endOrphans(folder: string): Promise<readonly Orphan[]> {
     8_000,
   );
   const rest = (await findOrphans(folder)).filter(({ kind }) => kind === 'mysqld');
-  signalAll(rest, 'SIGKILL');
-  const left = [...survivors, ...(await waitForEnd(rest, 10_000))];
-  if (left.length > 0) {
-    const pids = left.map(({ pid }) => pid).join(' ');
-    throw new MachineError(`Cannot stop the processes of an earlier run. Run: kill -9 ${pids}`);
-  }
+  requireEnded([...survivors, ...(await killAll(rest))]);
   return orphans;
+}
+
+/** @returns the survivors */
+async function killAll(processes: readonly Orphan[]): Promise<readonly ProcessIdentity[]> {
+  signalAll(processes, 'SIGKILL');
+  return await waitForEnd(processes, 10_000);
+}
+
+function requireEnded(left: readonly ProcessIdentity[]): void {
+  if (left.length === 0) return;
+  const pids = left.map(({ pid }) => pid).join(' ');
+  throw new MachineError(`Cannot stop the processes of an earlier run. Run: kill -9 ${pids}`);
 }

@@ -31,7 +31,7 @@ test('a member certificate is valid for its name, localhost and the loopback add
 test('keys are readable by their owner only', async (t) => {
   const folder = temporaryFolder(t);
   const pki = await openPki(folder);
-  for (const { keyFile } of [await pki.member('demo-0'), await pki.operator()]) {
+  for (const { keyFile } of [await pki.member('demo-0'), await pki.member('demo-1')]) {
     assert.equal(statSync(keyFile).mode & 0o777, 0o600);
   }
   assert.equal(statSync(`${folder}/ca.key`).mode & 0o777, 0o600);
@@ -49,7 +49,7 @@ test('certificates are reused, and a missing key is an error', async (t) => {
 
 test('one certificate works for both the server and the client in mutual TLS', async (t) => {
   const pki = await openPki(temporaryFolder(t));
-  const [server, client] = await Promise.all([pki.member('demo-0'), pki.operator()]);
+  const [server, client] = await Promise.all([pki.member('demo-0'), pki.member('demo-1')]);
   const options = { requestCert: true, rejectUnauthorized: true, minVersion: 'TLSv1.3' } as const;
   const listener = createServer({ ...read(server), ...options }, (socket) => {
     socket.end(String(socket.getPeerCertificate().subject.CN));
@@ -60,7 +60,7 @@ test('one certificate works for both the server and the client in mutual TLS', a
   const { port } = listener.address() as AddressInfo;
   const socket = connect({ ...read(client), host: '127.0.0.1', port });
   const [answer] = await once(socket, 'data');
-  assert.equal(String(answer), 'operator/local');
+  assert.equal(String(answer), 'member/demo-1');
 });
 
 for (const days of [400, -4_000])
