@@ -70,17 +70,8 @@ export interface BareRun {
 
 /** All runs in the folder, by name; `results` first. `full-disk.1` and `full-disk.2` are parts of `full-disk`. */
 export async function readRuns(folder: string): Promise<readonly HaRun[]> {
-  const runs = await readFiles(folder);
-  return [...new Set(runs.map(setNameOf))].map((name) =>
-    joinRuns(
-      name,
-      runs.filter((run) => setNameOf(run) === name),
-    ),
-  );
-}
-
-function setNameOf({ name }: HaRun): string {
-  return name.replace(/\.\d+$/, '');
+  const sets = Map.groupBy(await readFiles(folder), ({ name }) => name.replace(/\.\d+$/, ''));
+  return [...sets].map(([name, parts]) => joinRuns(name, parts));
 }
 
 /** One run that took place in parts, each with kinds of faults of its own as a rule: the first names it, everything that was counted is added up. */

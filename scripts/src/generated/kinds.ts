@@ -34,19 +34,9 @@ export function fillKinds(text: string, kinds: Kinds): string {
 }
 
 function userRules(kinds: Kinds, verbs: readonly string[], scaleVerbs: readonly string[]) {
-  const rule = (resources: readonly string[], its: readonly string[]) => [
-    `- apiGroups: ${list([API_GROUP])}`,
-    ...resourceLines(resources),
-    `  verbs: ${list(its)}`,
-  ];
+  const all = kinds.map(({ plural }) => plural);
   const scalable = kinds.filter(({ scale }) => scale).map(({ plural }) => `${plural}/scale`);
-  return [
-    ...rule(
-      kinds.map(({ plural }) => plural),
-      verbs,
-    ),
-    ...rule(scalable, scaleVerbs),
-  ];
+  return [...rule([API_GROUP], all, verbs), ...rule([API_GROUP], scalable, scaleVerbs)];
 }
 
 function rules(kinds: Kinds): readonly string[] {
@@ -65,11 +55,11 @@ function rules(kinds: Kinds): readonly string[] {
     ...kinds.flatMap(({ controller }) => controller.rules ?? []),
   ]
     .filter(({ resources }) => resources.length > 0)
-    .flatMap(({ apiGroups, resources, verbs }) => [
-      `- apiGroups: ${list(apiGroups)}`,
-      ...resourceLines(resources),
-      `  verbs: ${list(verbs)}`,
-    ]);
+    .flatMap(({ apiGroups, resources, verbs }) => rule(apiGroups, resources, verbs));
+}
+
+function rule(groups: readonly string[], resources: readonly string[], verbs: readonly string[]) {
+  return [`- apiGroups: ${list(groups)}`, ...resourceLines(resources), `  verbs: ${list(verbs)}`];
 }
 
 /** The formatter would rewrap a long line, and the file would then count as stale. */

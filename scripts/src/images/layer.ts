@@ -1,5 +1,6 @@
 /** A layer of an image: the same tree gives the same bytes, on any day and on any machine. */
 import { createHash } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { pack } from 'tar-stream';
@@ -46,10 +47,7 @@ export async function layerOf(tree: Tree, comment: string): Promise<Layer> {
 /** Everything belongs to root: whoever runs the image can read it and change nothing. */
 async function tarOf(tree: Tree): Promise<Buffer> {
   const archive = pack();
-  const chunks: Buffer[] = [];
-  const read = (async () => {
-    for await (const chunk of archive) chunks.push(chunk as Buffer);
-  })();
+  const read = buffer(archive);
   const common = { mtime: EPOCH, uid: 0, gid: 0, uname: '', gname: '' };
   for (const [name, node] of tree) {
     switch (node.type) {
@@ -65,8 +63,7 @@ async function tarOf(tree: Tree): Promise<Buffer> {
     }
   }
   archive.finalize();
-  await read;
-  return Buffer.concat(chunks);
+  return await read;
 }
 
 /** Plain files as one archive. */

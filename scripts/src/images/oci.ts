@@ -68,10 +68,9 @@ export interface LayoutEntry {
 }
 
 export function layoutEntries(images: readonly BuiltImage[]): readonly LayoutEntry[] {
-  const firsts = images.filter((it) => it === images.find(({ spec }) => spec === it.spec));
-  return firsts.map((first) => {
+  return [...Map.groupBy(images, ({ spec }) => spec).values()].map((variants) => {
+    const [first] = variants as [BuiltImage];
     const { spec, reference } = first;
-    const variants = images.filter((it) => it.spec === spec);
     if (variants.length === 1)
       return { spec, reference, root: first.manifest, platform: platformOf(first) };
     const root = indexOf(
@@ -118,14 +117,8 @@ export async function writeFiles(
   }
 }
 
-function platformOf({ config }: BuiltImage): {
-  readonly architecture: string;
-  readonly os: string;
-} {
-  const { architecture, os } = JSON.parse(config.content.toString('utf8')) as {
-    architecture: string;
-    os: string;
-  };
+function platformOf({ config }: BuiltImage): object {
+  const { architecture, os } = JSON.parse(config.content.toString('utf8'));
   return { architecture, os };
 }
 
