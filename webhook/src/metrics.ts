@@ -46,7 +46,7 @@ export function createWebhookMetrics(openConnections: () => number = () => 0): W
   gaugeOf(registers, 'process_resident_memory_bytes', 'Resident memory.', () =>
     process.memoryUsage.rss(),
   );
-  const cpu = new Counter({
+  new Counter({
     name: 'process_cpu_seconds_total',
     help: 'User and system CPU time.',
     registers,
@@ -56,7 +56,6 @@ export function createWebhookMetrics(openConnections: () => number = () => 0): W
       this.inc((user + system) / 1e6);
     },
   });
-  void cpu;
   return {
     reviewed(path, kind, result, duration) {
       // The client chooses the kind, so unknown kinds share one label value to limit cardinality.

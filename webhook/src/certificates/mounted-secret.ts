@@ -33,7 +33,7 @@ export class UnusableCertificateError extends Error {
  * @throws AbortError if the signal aborts before there is a certificate
  */
 export async function openMountedSecret(options: MountedSecretOptions): Promise<TlsHolder> {
-  const { directory, log } = options;
+  const { directory, pollMs, log, signal } = options;
   let lastError = '';
   const tryLoad = async (isStarting = false): Promise<KeyAndCertificate | undefined> => {
     try {
@@ -53,7 +53,7 @@ export async function openMountedSecret(options: MountedSecretOptions): Promise<
   };
   let first = await tryLoad(true);
   while (first === undefined) {
-    await waitForNextPoll(options);
+    await setTimeout(pollMs, undefined, { signal });
     first = await tryLoad(true);
   }
   const holder = new TlsHolder(first);
@@ -62,15 +62,11 @@ export async function openMountedSecret(options: MountedSecretOptions): Promise<
 }
 
 async function reloadOnChange(
-  options: MountedSecretOptions,
+  { pollMs, log, signal }: MountedSecretOptions,
   tryLoad: () => Promise<KeyAndCertificate | undefined>,
   holder: TlsHolder,
 ): Promise<void> {
-  const { log, signal } = options;
-  while (!signal.aborted) {
-    // The wait rejects only when the signal aborts.
-    await waitForNextPoll(options).catch(() => undefined);
-    if (signal.aborted) return;
+  while (await setTimeout(pollMs, true, { signal }).catch(() => false)) {
     const pair = await tryLoad();
     const { certificate, key } = holder.current();
     if (pair === undefined || (pair.certificate === certificate && pair.key === key)) continue;
@@ -88,8 +84,4 @@ async function readMounted(directory: string): Promise<KeyAndCertificate> {
   throw new UnusableCertificateError(
     `${SECRET_KEYS.certificate} and ${SECRET_KEYS.key} are not a certificate and its key`,
   );
-}
-
-async function waitForNextPoll({ pollMs, signal }: MountedSecretOptions): Promise<void> {
-  await setTimeout(pollMs, undefined, { signal });
 }

@@ -69,8 +69,6 @@ function restOf(count: number): FieldProblem {
   return { field: 'object', reason: 'FieldValueInvalid', message };
 }
 
-function clip(text: string): string {
-  return text.length <= MAXIMUM_MESSAGE_CHARACTERS
-    ? text
-    : `${text.slice(0, MAXIMUM_MESSAGE_CHARACTERS - 1)}…`;
+export function clip(text: string, length = MAXIMUM_MESSAGE_CHARACTERS): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 }

@@ -1,7 +1,6 @@
 import { BACKUP_KIND, BACKUP_SCHEDULE_KIND, RESTORE_KIND } from '@radondb/api/v1';
 import { validateBackup, validateBackupSchedule, validateRestore } from '@radondb/api/validate';
-import { clusterReferences } from './cluster-references.ts';
-import type { KindRules } from './kind-rules.ts';
+import { clusterReferences, type KindRules } from './kind-rules.ts';
 
 export const backupRules: KindRules = {
   kind: BACKUP_KIND,

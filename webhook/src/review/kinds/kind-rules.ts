@@ -1,5 +1,5 @@
 import type { FieldProblem, FieldWarning } from '@radondb/api';
-import type { AdmissionRequest } from '../admission-review.ts';
+import { type AdmissionRequest, fieldOf } from '../admission-review.ts';
 import type { Pins } from '../default-patch.ts';
 import type { Reference } from '../facts.ts';
 
@@ -35,3 +35,30 @@ export interface ReviewSettings {
 }
 
 export const NO_SETTINGS: ReviewSettings = Object.freeze({ images: Object.freeze({}) });
+
+/** Validates the creation and the update of one kind. */
+export interface Validators<Type> {
+  /** Checks only the schema, which decides whether a stored object can be compared. */
+  shape(value: unknown): readonly unknown[];
+  create(value: unknown): Findings;
+  update(before: Type, value: unknown): Findings;
+}
+
+/** If the old object does not match the current schema, the update is validated like a creation. */
+export function validateAgainst<Type>(validators: Validators<Type>): KindRules['validate'] {
+  return (object, oldObject) =>
+    oldObject !== undefined && validators.shape(oldObject).length === 0
+      ? validators.update(oldObject as Type, object)
+      : validators.create(object);
+}
+
+/** The cluster that `spec.clusterRef` names. */
+export function clusterReferences(object: unknown, defaultNamespace: string): readonly Reference[] {
+  const reference = fieldOf(fieldOf(object, 'spec'), 'clusterRef');
+  const name = fieldOf(reference, 'name');
+  const explicit = fieldOf(reference, 'namespace');
+  const namespace = typeof explicit === 'string' ? explicit : defaultNamespace;
+  return typeof name === 'string' && name !== ''
+    ? [{ kind: 'MysqlCluster', namespace, name, field: 'spec.clusterRef' }]
+    : [];
+}

@@ -7,8 +7,7 @@ import {
   validateMysqlClusterUpdate,
 } from '@radondb/api';
 import { fieldOf } from '../admission-review.ts';
-import { validateAgainst } from './compare.ts';
-import type { KindRules } from './kind-rules.ts';
+import { type KindRules, validateAgainst } from './kind-rules.ts';
 
 export const mysqlClusterRules: KindRules = {
   kind: MYSQL_CLUSTER_KIND,

@@ -5,9 +5,7 @@ import {
   validateMysqlDatabase,
   validateMysqlDatabaseUpdate,
 } from '@radondb/api';
-import { clusterReferences } from './cluster-references.ts';
-import { validateAgainst } from './compare.ts';
-import type { KindRules } from './kind-rules.ts';
+import { clusterReferences, type KindRules, validateAgainst } from './kind-rules.ts';
 
 export const mysqlDatabaseRules: KindRules = {
   kind: MYSQL_DATABASE_KIND,

@@ -8,9 +8,7 @@ import {
 } from '@radondb/api';
 import { type AdmissionRequest, fieldOf } from '../admission-review.ts';
 import type { Reference } from '../facts.ts';
-import { clusterReferences } from './cluster-references.ts';
-import { validateAgainst } from './compare.ts';
-import type { KindRules } from './kind-rules.ts';
+import { clusterReferences, type KindRules, validateAgainst } from './kind-rules.ts';
 
 export const mysqlUserRules: KindRules = {
   kind: MYSQL_USER_KIND,
