@@ -45,24 +45,17 @@ export async function readClusterDocuments(
     .filter(({ apiVersion, kind }) => apiVersion === API_VERSION && kind === 'MysqlCluster');
 }
 
+const UNREADABLE: Readonly<Record<string, string>> = {
+  ENOENT: 'there is no such file',
+  EISDIR: 'it is a folder',
+  EACCES: 'permission denied',
+};
+
 /** @throws UsageError that says why it cannot be read */
 export async function readManifestText(path: string): Promise<string> {
-  return decodeYaml(path, await readBytes(path));
-}
-
-async function readBytes(path: string): Promise<Buffer> {
-  try {
-    return await readFile(path);
-  } catch (cause) {
-    const code = codeOf(cause);
-    const why =
-      code === 'ENOENT'
-        ? 'there is no such file'
-        : code === 'EISDIR'
-          ? 'it is a folder'
-          : code === 'EACCES'
-            ? 'permission denied'
-            : String(cause);
+  const bytes = await readFile(path).catch((cause: unknown) => {
+    const why = UNREADABLE[codeOf(cause)] ?? String(cause);
     throw new UsageError(`${path} cannot be read: ${why}`, { cause });
-  }
+  });
+  return decodeYaml(path, bytes);
 }

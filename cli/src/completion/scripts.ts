@@ -3,16 +3,7 @@ export const SHELLS = Object.freeze(['bash', 'zsh', 'fish', 'powershell'] as con
 export type Shell = (typeof SHELLS)[number];
 
 export function completionScript(shell: Shell): string {
-  switch (shell) {
-    case 'bash':
-      return BASH;
-    case 'zsh':
-      return ZSH;
-    case 'fish':
-      return FISH;
-    case 'powershell':
-      return POWERSHELL;
-  }
+  return { bash: BASH, zsh: ZSH, fish: FISH, powershell: POWERSHELL }[shell];
 }
 
 const BASH = `# bash completion of radondb: source <(radondb completion bash)

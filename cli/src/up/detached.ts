@@ -12,8 +12,8 @@ import {
 import { commandName, HeldError } from '@radondb/runtime/command';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
+import { isDaemonMessage } from './daemon-reporter.ts';
 import { createFailureMemory } from './failure-memory.ts';
-import { isDaemonMessage } from './messages.ts';
 import { mysqldErrors } from './mysqld-errors.ts';
 import { areReady, type Reporter } from './reporter.ts';
 import { onStopSignals } from './stop-signals.ts';
@@ -98,46 +98,34 @@ async function waitForReady(child: ChildProcess, options: DetachOptions): Promis
   const failures = createFailureMemory();
   let page: string | null = null;
   let interrupted = false;
-  let end = (): void => {};
-  const outcome = await new Promise<Outcome>((resolve) => {
-    const late = setTimeout(
-      () =>
-        resolve({
-          kind: 'late',
-          views,
-          reasons: [...failures.told(), ...views.flatMap(reasonsNotReady)],
-        }),
-      timeoutMs,
-    );
-    const off = onStopSignals(
-      () => {
-        interrupted = true;
-        clearTimeout(late);
-        reporter.note('\nStopping… (again to kill)');
-        child.kill('SIGTERM');
-      },
-      () => child.kill('SIGKILL'),
-    );
-    child.once('error', (error) => resolve({ kind: 'ended', how: error.message }));
-    child.once('exit', (code, signal) =>
-      resolve(interrupted ? { kind: 'interrupted' } : { kind: 'ended', how: signal ?? `${code}` }),
-    );
-    child.on('message', (message) => {
-      if (!isDaemonMessage(message) || interrupted) return;
-      if (message.type === 'progress') reporter.progress(message.text);
-      if (message.type === 'page') page = message.url;
-      if (message.type === 'failed') resolve({ ...message, kind: 'failed' });
-      if (message.type !== 'views') return;
-      views = message.views;
-      failures.see(views);
-      reporter.update(views, page, message.awaited);
-      if (areReady(views, message.awaited)) resolve({ kind: 'ready' });
-    });
-    end = () => {
+  const { promise: outcome, resolve } = Promise.withResolvers<Outcome>();
+  using late = setTimeout(() => {
+    const reasons = [...failures.told(), ...views.flatMap(reasonsNotReady)];
+    resolve({ kind: 'late', views, reasons });
+  }, timeoutMs);
+  const off = onStopSignals(
+    () => {
+      interrupted = true;
       clearTimeout(late);
-      off();
-    };
+      reporter.note('\nStopping… (again to kill)');
+      child.kill('SIGTERM');
+    },
+    () => child.kill('SIGKILL'),
+  );
+  child.once('error', (error) => resolve({ kind: 'ended', how: error.message }));
+  child.once('exit', (code, signal) =>
+    resolve(interrupted ? { kind: 'interrupted' } : { kind: 'ended', how: signal ?? `${code}` }),
+  );
+  child.on('message', (message) => {
+    if (!isDaemonMessage(message) || interrupted) return;
+    if (message.type === 'progress') reporter.progress(message.text);
+    if (message.type === 'page') page = message.url;
+    if (message.type === 'failed') resolve({ ...message, kind: 'failed' });
+    if (message.type !== 'views') return;
+    views = message.views;
+    failures.see(views);
+    reporter.update(views, page, message.awaited);
+    if (areReady(views, message.awaited)) resolve({ kind: 'ready' });
   });
-  end();
-  return outcome;
+  return await outcome.finally(off);
 }
