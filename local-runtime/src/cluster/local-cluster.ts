@@ -21,7 +21,7 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import { isMigrating, isSiteCondition } from '@radondb/api/status';
+import { isMigrating, isSiteCondition, withWholeOutages } from '@radondb/api/status';
 import { type KnownAccounts, RouteMerger, RouteTable } from '@radondb/proxy';
 import { anySignal, messageOf } from '@radondb/runtime';
 import { LOOPBACK } from '@radondb/runtime/command';
@@ -42,7 +42,7 @@ import { type LocalTermination, localTermination } from './local-termination.ts'
 import { type MemberPoller, pollMembers } from './member-poller.ts';
 import { withoutStaleReadiness } from './stale-readiness.ts';
 import { orderSwitchover } from './switchover.ts';
-import { viewOf, withAgents } from './view-of.ts';
+import { memberView, withAgents } from './view-of.ts';
 
 const NUDGE_AFTER_MS = 250;
 
@@ -179,13 +179,11 @@ export class LocalCluster {
   }
 
   view(): ClusterView {
-    return viewOf({
-      cluster: this.#live,
-      members: this.#members.map(({ name }) => name),
-      report: (member) => this.#poller.report(member),
-      agent: this.#options.agent,
-      failovers: this.#parts.history.records,
-    });
+    const members = this.#members.map(({ name }) =>
+      memberView(name, this.#poller.report(name), this.#options.agent(name)),
+    );
+    const failovers = withWholeOutages(this.#parts.history.records);
+    return { cluster: this.#live, members, failovers };
   }
 
   async switchover(order: SwitchoverRequest): Promise<SwitchoverAnswer> {

@@ -1,23 +1,13 @@
-import type { FailoverRecord, MemberReport, MysqlCluster } from '@radondb/api';
-import { withWholeOutages } from '@radondb/api/status';
+import type { MemberReport, MysqlCluster } from '@radondb/api';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
-import type { ClusterView, MemberView } from './cluster-view.ts';
+import type { MemberView } from './cluster-view.ts';
 
-/** Combines a cluster's status with the reports and process states of its agents. */
-export function viewOf(options: {
-  readonly cluster: MysqlCluster;
-  readonly members: readonly string[];
-  readonly report: (member: string) => MemberReport | null;
-  readonly agent: (member: string) => AgentState;
-  readonly failovers: readonly FailoverRecord[];
-}): ClusterView {
-  const members = options.members.map((name) =>
-    memberView(name, options.report(name), options.agent(name)),
-  );
-  return { cluster: options.cluster, members, failovers: withWholeOutages(options.failovers) };
-}
-
-function memberView(name: string, report: MemberReport | null, agent: AgentState): MemberView {
+/** Combines the report of a member with the state of its agent's process. */
+export function memberView(
+  name: string,
+  report: MemberReport | null,
+  agent: AgentState,
+): MemberView {
   return {
     name,
     agent: whyUnreachable(agent),

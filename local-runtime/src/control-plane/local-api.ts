@@ -49,12 +49,10 @@ export async function startOwnApi(options: LocalApiOptions): Promise<LocalApi> {
   return {
     ...api,
     controllerToken: async () =>
-      await Promise.resolve(
-        api.issueToken({
-          username: `system:serviceaccount:${OPERATOR_NAMESPACE}:${CONTROLLER}`,
-          groups: ['system:serviceaccounts', `system:serviceaccounts:${OPERATOR_NAMESPACE}`],
-        }),
-      ),
+      api.issueToken({
+        username: `system:serviceaccount:${OPERATOR_NAMESPACE}:${CONTROLLER}`,
+        groups: ['system:serviceaccounts', `system:serviceaccounts:${OPERATOR_NAMESPACE}`],
+      }),
     // The built-in server already runs its controllers.
     startControllers: async () => await Promise.resolve(),
     failed: api.failed.then(messageOf),

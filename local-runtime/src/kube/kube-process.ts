@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { open, readFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findOnPath } from '@radondb/binaries';
+import { lastLines } from '../kubelet/agent-log.ts';
 
 const POLL_MS = 20;
 
@@ -62,15 +63,11 @@ export async function startProcess(parts: {
         const isLate = performance.now() > deadline;
         if (!isRunning() || isLate) {
           const what = isLate ? `is not ready after ${deadlineMs} ms` : 'has ended';
-          throw new Error(`${name} ${what}; the end of its log:\n${await lastLines(logFile)}`);
+          const end = await lastLines(logFile, 12);
+          throw new Error(`${name} ${what}; the end of its log:\n${end.join('\n')}`);
         }
         await sleep(POLL_MS, undefined, { signal });
       }
     },
   };
-}
-
-async function lastLines(file: string): Promise<string> {
-  const text = await readFile(file, 'utf8').catch(() => '');
-  return text.trimEnd().split('\n').slice(-12).join('\n');
 }

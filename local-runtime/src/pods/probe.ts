@@ -1,6 +1,8 @@
 /** HTTP probes and their success and failure thresholds. */
-import { get } from 'node:http';
+
+import { request } from 'node:http';
 import { timeoutSignal } from '@radondb/runtime';
+import { responseOf } from '@radondb/runtime/http';
 import type { Container, HttpProbe } from '../kube/pod-spec.ts';
 
 /** The consecutive results of one probe. */
@@ -37,15 +39,8 @@ export async function runProbe(
       : container.ports?.find((it) => it.name === httpGet.port)?.containerPort;
   if (port === undefined) return false;
   const ends = timeoutSignal(timeoutSeconds * 1_000, signal);
-  return await new Promise<boolean>((resolve) => {
-    const request = get(
-      { host, port, path: httpGet.path ?? '/', signal: ends, agent: false },
-      (response) => {
-        response.resume();
-        const { statusCode = 0 } = response;
-        resolve(statusCode >= 200 && statusCode < 400);
-      },
-    );
-    request.on('error', () => resolve(false));
-  });
+  const outgoing = request({ host, port, path: httpGet.path ?? '/', signal: ends, agent: false });
+  const response = await responseOf(outgoing).catch(() => null);
+  const statusCode = response?.resume().statusCode ?? 0;
+  return statusCode >= 200 && statusCode < 400;
 }

@@ -152,24 +152,14 @@ class WatchStream {
 }
 
 function requireValidOptions(query: Query): void {
-  const match = query['resourceVersionMatch'];
-  if (query['sendInitialEvents'] === 'true') {
-    if (match !== 'NotOlderThan') {
-      throw invalid({ group: 'meta.k8s.io', kind: 'ListOptions' }, '', [
-        forbiddenField(
-          'resourceVersionMatch',
-          'sendInitialEvents requires setting resourceVersionMatch to NotOlderThan',
-        ),
-      ]);
-    }
-    if (query['allowWatchBookmarks'] !== 'true') {
-      throw invalid({ group: 'meta.k8s.io', kind: 'ListOptions' }, '', [
-        invalidField(
-          'allowWatchBookmarks',
-          false,
-          'sendInitialEvents requires allowWatchBookmarks',
-        ),
-      ]);
-    }
+  if (query['sendInitialEvents'] !== 'true') return;
+  const options = { group: 'meta.k8s.io', kind: 'ListOptions' };
+  if (query['resourceVersionMatch'] !== 'NotOlderThan') {
+    const why = 'sendInitialEvents requires setting resourceVersionMatch to NotOlderThan';
+    throw invalid(options, '', [forbiddenField('resourceVersionMatch', why)]);
+  }
+  if (query['allowWatchBookmarks'] !== 'true') {
+    const why = 'sendInitialEvents requires allowWatchBookmarks';
+    throw invalid(options, '', [invalidField('allowWatchBookmarks', false, why)]);
   }
 }

@@ -38,26 +38,20 @@ export function builtinSchema(name: string): Schema {
   if (raw === undefined) throw new Error(`builtin.json has no schema ${name}`);
   const schema: Schema = {};
   resolved.set(name, schema);
-  Object.assign(schema, resolve(raw));
+  const isQuantity = name.endsWith('.api.resource.Quantity');
+  Object.assign(schema, isQuantity ? QUANTITY : resolve(raw));
   if (name === `${META}.FieldsV1` || schema.format === 'int-or-string') {
     delete schema.oneOf;
     if (schema.format === 'int-or-string') schema['x-kubernetes-int-or-string'] = true;
-  }
-  if (name.endsWith('.api.resource.Quantity')) {
-    return replaceWith(schema, { 'x-kubernetes-int-or-string': true, format: 'quantity' });
   }
   return schema;
 }
 
 const META = 'io.k8s.apimachinery.pkg.apis.meta.v1';
+const QUANTITY: Schema = { 'x-kubernetes-int-or-string': true, format: 'quantity' };
 
 export function objectMetaSchema(): Schema {
   return builtinSchema(`${META}.ObjectMeta`);
-}
-
-function replaceWith(schema: Schema, content: Schema): Schema {
-  for (const key of Object.keys(schema)) delete schema[key as keyof Schema];
-  return Object.assign(schema, content);
 }
 
 function resolve(node: unknown): unknown {

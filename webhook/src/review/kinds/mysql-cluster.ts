@@ -29,12 +29,7 @@ export const mysqlClusterRules: KindRules = {
   },
 };
 
-interface VersionAndImage {
-  readonly version: string | undefined;
-  readonly image: string | undefined;
-}
-
-function versionAndImage(object: unknown): VersionAndImage {
+function versionAndImage(object: unknown): Record<'version' | 'image', string | undefined> {
   const mysql = fieldOf(fieldOf(object, 'spec'), 'mysql');
   const textAt = (name: string): string | undefined => {
     const value = fieldOf(mysql, name);
