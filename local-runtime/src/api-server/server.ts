@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
@@ -8,13 +7,13 @@ import { LOOPBACK } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import { listen } from '@radondb/runtime/http';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
+import { renderKubeconfig } from '../kube/kubeconfig.ts';
 import { openPki } from '../pki/pki.ts';
 import type { UserInfo } from './admission/request.ts';
 import { createApp } from './http/app.ts';
 import { Tokens } from './http/authenticate.ts';
 import { Journal } from './journal/journal.ts';
 import { Registry } from './kinds/registry.ts';
-import { kubeconfig } from './kubeconfig.ts';
 import type { Api } from './lifecycle/context.ts';
 import { CrdController } from './lifecycle/crd-controller.ts';
 import { expireEvents } from './lifecycle/event-expiry.ts';
@@ -94,7 +93,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   });
   const token = tokens.issue(ADMINISTRATOR);
   const kubeconfigPath = join(dataDir, 'kubeconfig');
-  await writeFileAtomic(kubeconfigPath, kubeconfig({ url, caPem, token }), { mode: 0o600 });
+  const kubeconfig = renderKubeconfig({ url, caPem }, { token });
+  await writeFileAtomic(kubeconfigPath, kubeconfig, { mode: 0o600 });
   log.info({ url }, 'API server started');
 
   const running = started.move();

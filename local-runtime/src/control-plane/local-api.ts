@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { startApiServer } from '../api-server/index.ts';
-import { kubeconfig } from '../api-server/kubeconfig.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { type ControlPlanePrograms, startControlPlane } from '../kube/control-plane.ts';
+import { renderKubeconfig } from '../kube/kubeconfig.ts';
 import { requestServiceAccountToken } from '../kube/service-account-token.ts';
 import { endProcessesOfKube } from '../processes/orphans.ts';
 import { clientOf } from './connection.ts';
@@ -83,7 +83,7 @@ export async function startKubeApi(
   });
   const { url, caPem, token } = plane;
   const kubeconfigPath = join(dataDir, 'kubeconfig');
-  await writeFileAtomic(kubeconfigPath, kubeconfig({ url, caPem, token }), { mode: 0o600 });
+  await writeFileAtomic(kubeconfigPath, renderKubeconfig(plane, { token }), { mode: 0o600 });
   logger.info({ url }, 'kube-apiserver started');
   return {
     url,

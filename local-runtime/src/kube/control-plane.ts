@@ -14,8 +14,8 @@ import {
 } from './arguments.ts';
 import { type Credentials, openCredentials, type TokenUser } from './credentials.ts';
 import { isApiServerReady, isEtcdHealthy } from './health.ts';
-import { type Identity, renderKubeconfig } from './identity-kubeconfig.ts';
 import { type KubeProcess, startProcess } from './kube-process.ts';
+import { type Identity, renderKubeconfig } from './kubeconfig.ts';
 
 /** Paths of the programs. */
 export interface ControlPlanePrograms {
@@ -143,7 +143,7 @@ async function assemble(parts: {
   let count = 0;
   const writeKubeconfig = async (identity: Identity) => {
     count += 1;
-    const path = join(directory, `kubeconfig-${count}.json`);
+    const path = join(directory, `kubeconfig-${count}.yaml`);
     await writeFile(path, renderKubeconfig({ url, caPem }, identity), { mode: 0o600 });
     return path;
   };

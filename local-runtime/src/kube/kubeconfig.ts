@@ -1,8 +1,10 @@
+import { stringify } from 'yaml';
+
 /** A bearer token or a client certificate. */
 export type Identity =
   { readonly token: string } | { readonly certificate: string; readonly key: string };
 
-/** Renders a kubeconfig with one cluster, user and context. It is JSON, which is valid YAML. */
+/** Renders a kubeconfig with one cluster, user and context. */
 export function renderKubeconfig(
   server: { readonly url: string; readonly caPem: string },
   identity: Identity,
@@ -16,13 +18,13 @@ export function renderKubeconfig(
           'client-key-data': base64(identity.key),
         };
   const cluster = { server: server.url, 'certificate-authority-data': base64(server.caPem) };
-  const config = {
+  const name = 'radondb';
+  return stringify({
     apiVersion: 'v1',
     kind: 'Config',
-    clusters: [{ name: 'test', cluster }],
-    users: [{ name: 'test', user }],
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-    'current-context': 'test',
-  };
-  return `${JSON.stringify(config, null, 2)}\n`;
+    clusters: [{ name, cluster }],
+    users: [{ name, user }],
+    contexts: [{ name, context: { cluster: name, user: name, namespace: 'default' } }],
+    'current-context': name,
+  });
 }
