@@ -534,6 +534,9 @@ spec:
                       description: IDs of the backups that were deleted.
                       items:
                         type: string
+                    left:
+                      type: integer
+                      description: Number of expired backups that are still in the store.
                     problem:
                       type: string
                       description: Why something could not be deleted or recorded.
@@ -597,6 +600,9 @@ spec:
                 jobs:
                   type: integer
                   description: Number of Jobs so far.
+                needsFullVolume:
+                  type: boolean
+                  description: Set if a Job failed with a smaller volume than a member's.
                 retry:
                   type: object
                   required:

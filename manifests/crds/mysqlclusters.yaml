@@ -2623,7 +2623,7 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 253
-                          description: StorageClass of the temporary volume, which is as large as that of a member. Defaults to the class of spec.storage.
+                          description: StorageClass of the temporary volume. Defaults to that of spec.storage.
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
@@ -6155,6 +6155,9 @@ spec:
                     size:
                       type: string
                       description: Size of the volumes. It exceeds spec.storage.size after automatic expansion.
+                    dataSize:
+                      type: string
+                      description: Size of the data without binary logs, in whole Gi.
                     usedPercent:
                       type: integer
                       description: Usage of the fullest volume. Omitted for volumes that share a file system.

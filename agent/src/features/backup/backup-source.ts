@@ -30,10 +30,11 @@ import { chooseDonor, laggingDonor, settlement } from './core/backup-source.ts';
 
 const FRESH_MS = 2_000;
 const ACCOUNT_MS = 10_000;
+const PREFERRED_WAIT_MS = 4_000;
 
 export async function offerDonor(
   context: MemberContext,
-  { clusterId }: BackupDonorRequest,
+  { clusterId, preferred }: BackupDonorRequest,
   signal: AbortSignal,
 ): Promise<BackupDonor> {
   const { server, config, credentials, cluster, peers } = context;
@@ -48,14 +49,18 @@ export async function offerDonor(
   const matching = voters.filter(
     (it) => matchesPrimary(differing, config.member, it) && !isBeingCloned(context, it),
   );
-  const replica = chooseDonor(
-    withoutNoOps(context, healthOf(context, matching)),
-    cluster.state.series,
-  );
-  if (replica !== null) {
+  for (const [names, timeoutMs] of [
+    [matching.filter((it) => it === preferred), PREFERRED_WAIT_MS],
+    [matching, DONOR_WAIT_MS],
+  ] as const) {
+    const replica = chooseDonor(
+      withoutNoOps(context, healthOf(context, names)),
+      cluster.state.series,
+    );
+    if (replica === null) continue;
     const executed = formatGtidSet((await server.sql.content()).executed);
     try {
-      await peers.applied(replica, { executed, timeoutMs: DONOR_WAIT_MS }, { signal });
+      await peers.applied(replica, { executed, timeoutMs }, { signal });
       return { member: replica, ...account, format };
     } catch {
       signal.throwIfAborted();

@@ -3,7 +3,6 @@
  */
 
 import { NOT_COPIED, recordOf } from '@radondb/api';
-import { volumeSizeOf } from '@radondb/api/status';
 import { backupPodLabels } from '@radondb/api/v1';
 import {
   ApiError,
@@ -22,6 +21,7 @@ import type { JobRun } from './job-run.ts';
 import { type ProofObservation, proofTurn } from './proof.ts';
 import { BACKUP_EVENT_REASONS, BACKUP_REASONS } from './reasons.ts';
 import type { SourceCluster } from './source-cluster.ts';
+import { isSmallerThan, workVolumeSize } from './volume-size.ts';
 
 export const CLAIM_REFUSED = 'Cannot create the volume of the Job';
 
@@ -45,7 +45,7 @@ export async function maintainClaim<Observation extends Seen>(
   if (claim !== undefined) {
     const { metadata } = claim;
     const isOwn = metadata.ownerReferences?.some(({ uid }) => uid === backup.metadata.uid);
-    if (isOwn === true && metadata.deletionTimestamp === undefined && !isUseful(seen)) {
+    if (isOwn === true && metadata.deletionTimestamp === undefined && !isUseful(seen, claim)) {
       const options = { signal: write.signal, preconditions: { uid: metadata.uid } };
       const volume = await retainedVolumeOf(client, claim, write.signal);
       await client.delete(CLAIMS, metadata, options).catch(unless(isNotFound));
@@ -61,7 +61,7 @@ export async function maintainClaim<Observation extends Seen>(
   if (cluster === null || !isAwaited || !usesVolume(backup.status?.job?.task) || !isUseful(seen))
     return seen;
   try {
-    await client.create(CLAIMS, claimOf(backup, cluster), write).catch(unless(isAlreadyExists));
+    await client.create(CLAIMS, claimOf(seen, cluster), write).catch(unless(isAlreadyExists));
     return seen;
   } catch (error) {
     if (!(error instanceof ApiError) || error.code >= 500) throw error;
@@ -89,17 +89,21 @@ export function usesVolume(task: string | null | undefined): boolean {
 }
 
 /** A volume whose node or zone is lost would keep the next pod from starting too. */
-function isUseful(seen: Seen): boolean {
+function isUseful(seen: Seen, claim?: KubeObject): boolean {
   const { backup, cluster, run } = seen;
   if (run.state === 'ended' && run.result.failure?.reason === BACKUP_REASONS.jobNotStarted)
     return false;
   // A Job changes its copy of a snapshot, and the next attempt may have another snapshot.
-  const { job, retry } = backup.status ?? {};
+  const { job, retry, needsFullVolume } = backup.status ?? {};
   if (isSnapshot(backup) && job === undefined && retry !== undefined) return false;
-  return cluster !== null && (usesVolume(taskOf(backup)) || proofTurn(seen) === 'due');
+  if (cluster === null) return false;
+  if (claim && needsFullVolume && !job && isSmallerThan(claim, workVolumeSize(seen, cluster)))
+    return false;
+  return usesVolume(taskOf(backup)) || proofTurn(seen) === 'due';
 }
 
-export function claimOf(backup: StoredBackup, { object, spec }: SourceCluster): ObjectToWrite {
+export function claimOf(seen: ProofObservation, cluster: SourceCluster): ObjectToWrite {
+  const [{ backup }, { spec }] = [seen, cluster];
   const { apiVersion, kind, metadata } = backup;
   const { snapshot } = backup.status ?? {};
   // Only the driver of the donor's volume can read its snapshot.
@@ -118,7 +122,7 @@ export function claimOf(backup: StoredBackup, { object, spec }: SourceCluster): 
     },
     spec: {
       accessModes: ['ReadWriteOnce'],
-      resources: { requests: { storage: snapshot?.size ?? volumeSizeOf(object) } },
+      resources: { requests: { storage: snapshot?.size ?? workVolumeSize(seen, cluster) } },
       ...(snapshot && { dataSource: snapshotSource(snapshot.name) }),
       ...(storageClassName !== undefined && { storageClassName }),
     },

@@ -8,6 +8,7 @@ import { parseDurationMs } from '@radondb/api';
 import {
   type Housekeeping,
   KEEPERS,
+  MAX_DELETIONS,
   type RetentionPolicy,
   scheduleKeeper,
 } from '@radondb/api/backup';
@@ -21,6 +22,8 @@ import { isStandby, type SourceCluster } from './source-cluster.ts';
 
 const EVERY_MS = 24 * 3_600_000;
 const AFTER_FAILURE_MS = 3_600_000;
+/** The objects of the deleted backups must be gone before the next Job continues. */
+const CONTINUE_MS = 30_000;
 /**
  * The request must fit in an environment variable. Newer backups record their keeper when they are
  * taken, so they can be omitted.
@@ -90,10 +93,11 @@ export function housekeepingDueMs(
   const runs = seen.backups.flatMap(({ status }) =>
     status?.retention?.at ? [status.retention] : [],
   );
-  const { at, digest } =
+  const { at, digest, left, deleted } =
     runs.toSorted((a, b) => (a.at ?? '').localeCompare(b.at ?? '')).at(-1) ?? {};
   if (at === undefined) return null;
   if (digest === undefined) return Date.parse(at) + AFTER_FAILURE_MS;
+  if (left !== undefined && deleted?.length === MAX_DELETIONS) return Date.parse(at) + CONTINUE_MS;
   return Date.parse(at) + (digest === housekeepingDigest(seen) ? EVERY_MS : 0);
 }
 
@@ -113,7 +117,9 @@ function policyOf({
   // The store is not compared, because another endpoint or claim can lead to the same objects.
   const stored = backups.filter((it) => it.status?.id !== undefined && !isSnapshot(it));
   const isPinned = (it: StoredBackup): boolean => keeperOfObject(it) === KEEPERS.pinned;
-  const expiring = stored.filter((it) => !isPinned(it)).slice(0, MAX_EXPIRING_IDS);
+  const expiring = stored
+    .filter((it) => !isPinned(it) && it.metadata.deletionTimestamp === undefined)
+    .slice(0, MAX_EXPIRING_IDS);
   const disputed = disputedIds(backups);
   const keepers: Record<string, string[]> =
     disputed.size > 0 ? { [KEEPERS.pinned]: [...disputed] } : {};

@@ -32,6 +32,7 @@ import {
   storeAccess,
   userSecret,
 } from '../cluster/resources/store-access.ts';
+import { ZONE_LABEL } from '../cluster/roles/observe-zones.ts';
 import type { StoredBackup } from '../stored-backups.ts';
 import { claimNameOf } from './claim.ts';
 import { JOB_CONTAINER } from './job-run.ts';
@@ -58,6 +59,7 @@ export interface JobInput {
   readonly operator: OperatorSettings;
   /** The shared working volume, if the Backup has no claim of its own. */
   readonly claimName?: string | undefined;
+  readonly zoneOf: (member: string) => string | undefined;
 }
 
 /** Job names become label values, which have at most 63 characters. */
@@ -106,7 +108,7 @@ export function backupJob(input: JobInput): ObjectToWrite {
   };
 }
 
-function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V1PodSpec {
+function podSpec({ backup, request, cluster, operator, claimName, zoneOf }: JobInput): V1PodSpec {
   const server = ['backup', 'snapshot', 'verify', 'prove'].includes(request.task.kind)
     ? cluster
     : null;
@@ -119,11 +121,34 @@ function podSpec({ backup, request, cluster, operator, claimName }: JobInput): V
   const image = server
     ? (server.spec.mysql.image ?? operator.mysqlImages[server.spec.mysql.version])
     : operator.agentImage;
-  const env = server && server.spec.backup?.job?.resources === undefined ? [SERVER_BUDGET] : [];
+  const budget = server && server.spec.backup?.job?.resources === undefined ? [SERVER_BUDGET] : [];
   const pod = cluster?.spec.pod ?? backup.status?.pod;
+  const near = request.task.kind === 'backup' ? cluster && nearDonor(cluster, zoneOf) : null;
+  const env = [...budget, ...(near?.env ?? [])];
+  const spec = jobPod({ request, cluster, pod, image, parts, resources, env });
   return {
-    ...jobPod({ request, cluster, pod, image, parts, resources, env }),
+    ...spec,
+    ...(near && { affinity: { ...spec.affinity, podAffinity: near.podAffinity } }),
     ...(server && { initContainers: [installer(operator.agentImage, initResources)] }),
+  };
+}
+
+/**
+ * Traffic between zones is billed, so the pod prefers a replica's zone and asks for that replica.
+ * Before Kubernetes 1.35, pods have no zone label, and both preferences name the first replica.
+ */
+function nearDonor({ object: { status } }: SourceCluster, zoneOf: JobInput['zoneOf']) {
+  const replicas = status?.members?.filter((it) => it.role === 'replica' && it.lagMs !== undefined);
+  const names = replicas?.length ? replicas.map(({ name }) => name) : [status?.primary ?? ''];
+  const donors = Object.fromEntries(names.toReversed().map((name) => [zoneOf(name) ?? '', name]));
+  const [key, values] = ['statefulset.kubernetes.io/pod-name', Object.values(donors).toSorted()];
+  const labelSelector = { matchExpressions: [{ key, operator: 'In', values }] };
+  const term = { weight: 100, podAffinityTerm: { topologyKey: ZONE_LABEL, labelSelector } };
+  const valueFrom = { fieldRef: { fieldPath: `metadata.labels['${ZONE_LABEL}']` } };
+  const zone = '' in donors ? [] : [{ name: JOB_VARIABLES.zone, valueFrom }];
+  return {
+    podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [term] },
+    env: [{ name: JOB_VARIABLES.donors, value: JSON.stringify(donors) }, ...zone],
   };
 }
 

@@ -60,8 +60,7 @@ function withJob(
   const request = backup.metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
   const at = new Date(nowMs).toISOString();
   // An earlier problem stays until this run has a result, so that its alert is not interrupted.
-  const { deleted = [], problem } = status.retention ?? {};
-  const retention = { deleted, ...(problem && { problem }), at, digest: housekeepingDigest(seen) };
+  const retention = { deleted: [], ...status.retention, at, digest: housekeepingDigest(seen) };
   const isCopy = copiesData(backup, task);
   const started = {
     ...status,

@@ -120,17 +120,18 @@ function retained(
   { retention, failure, backup }: JobResult,
   task: BackupTask,
 ): Outcome {
-  const { digest, problem: _earlier, ...run } = status.retention ?? { deleted: [] };
+  const { digest, at, deleted = [] } = status.retention ?? {};
   const problem = retention?.problem ?? (task === 'retain' || backup ? failure : undefined);
   const done = {
-    deleted: retention?.deleted ?? run.deleted,
+    deleted: retention?.deleted ?? deleted,
+    ...(retention?.left !== undefined && { left: retention.left }),
     ...(problem && { problem: problem.message }),
     ...(retention?.warning && { warning: retention.warning }),
   };
   // Without a digest, retention runs again soon.
   const recorded = retention !== undefined && digest !== undefined && { digest };
   return {
-    status: { ...status, retention: { ...run, ...done, ...recorded } },
+    status: { ...status, retention: { ...(at && { at }), ...done, ...recorded } },
     events: [
       ...(problem ? [warning(E.retentionFailed, problem.message)] : []),
       ...(done.warning ? [warning(E.lockTooShort, done.warning)] : []),

@@ -16,6 +16,7 @@ import {
 import { objectKey } from '@radondb/kube/clusters';
 import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { homeOf } from '../cluster/copy/observe.ts';
+import { ZONE_LABEL } from '../cluster/roles/observe-zones.ts';
 import { agentImageFor } from '../cluster/rollout/agent-image.ts';
 import type { KindContext } from '../kind.ts';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
@@ -28,9 +29,10 @@ import type { BackupObservation } from './observation.ts';
 import { isFailure } from './outcome.ts';
 import { planBackup } from './plan.ts';
 import { hasFailed } from './proof-status.ts';
-import { maintainSharedClaim } from './shared-claim.ts';
+import { claimInUse, maintainSharedClaim } from './shared-claim.ts';
 import { deleteAbandonedSnapshot, withSnapshot } from './snapshot.ts';
 import { readSourceCluster } from './source-cluster.ts';
+import { withSizeCorrected } from './volume-size.ts';
 
 export const FIELD_MANAGER = 'radondb-controller';
 const POLL_MS = 1_000;
@@ -81,6 +83,8 @@ export function createBackupReconcile(deps: BackupDeps): Reconcile {
           cluster: observed.cluster,
           operator,
           claimName,
+          zoneOf: (name) =>
+            deps.read(PODS, { ...backup.metadata, name })?.metadata.labels?.[ZONE_LABEL],
         });
         await client.create(JOBS, job, write).catch(unless(isAlreadyExists));
         return { outcome: plan.do, ...again };
@@ -112,8 +116,9 @@ async function prepare(
   observed: BackupObservation,
   write: { readonly signal: AbortSignal; readonly fieldManager: string },
 ) {
-  const shared = await maintainSharedClaim(deps, observed, write);
-  const seen = shared ?? (await maintainClaim(deps, observed, write));
+  const sized = withSizeCorrected(observed, claimInUse(deps, observed));
+  const shared = await maintainSharedClaim(deps, sized, write);
+  const seen = shared ?? (await maintainClaim(deps, sized, write));
   const plan = await withSnapshot({ ...deps, ...write }, seen, planBackup(seen));
   return { plan, claimName: shared?.claimName };
 }

@@ -3,7 +3,7 @@
  * Backups of such a cluster therefore use one claim, which stays. Only one Job runs at a time, and
  * it deletes what another Backup has left.
  */
-import { claimName, possibleMembers, readQuantity, recordOf } from '@radondb/api';
+import { claimName, possibleMembers, recordOf } from '@radondb/api';
 import { volumeSizeOf } from '@radondb/api/status';
 import { ApiError, isNotFound, type KubeObject, unless } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '@radondb/kube/resources';
@@ -13,9 +13,19 @@ import { CLAIM_REFUSED, claimNameOf, claimOf, retainedVolumeOf, usesVolume } fro
 import type { BackupObservation } from './observation.ts';
 import { BACKUP_REASONS } from './reasons.ts';
 import type { SourceCluster } from './source-cluster.ts';
+import { isSmallerThan, workVolumeSize } from './volume-size.ts';
 
 type Deps = Pick<KindContext, 'client' | 'read'>;
 type Write = { readonly signal: AbortSignal; readonly fieldManager: string };
+
+const SUFFIX = '-backup-work';
+
+/** The claim of the current Job, whether it is shared or not. A snapshot has a size of its own. */
+export function claimInUse({ read }: Deps, { backup }: BackupObservation): KubeObject | undefined {
+  if (!usesVolume(backup.status?.job?.task) || isSnapshot(backup)) return undefined;
+  const named = (name: string) => read(CLAIMS, { ...backup.metadata, name });
+  return named(claimNameOf(backup)) ?? named(backup.spec.clusterRef.name + SUFFIX);
+}
 
 /** @returns null if the Backup uses a claim of its own, or none */
 export async function maintainSharedClaim(
@@ -32,9 +42,9 @@ export async function maintainSharedClaim(
     kind,
     metadata: { name: clusterName, namespace = '', uid = '' },
   } = cluster.object;
-  const name = { namespace, name: `${clusterName}-backup-work` };
+  const name = { namespace, name: clusterName + SUFFIX };
   const found = await client.get(CLAIMS, name, write).catch(unless(isNotFound));
-  const claim = claimOf(backup, cluster);
+  const claim = claimOf(seen, cluster);
   const ownerReferences = [{ apiVersion, kind, name: clusterName, uid }];
   if (found !== null && !found.metadata.ownerReferences?.some((it) => it.uid === uid)) {
     if (!isOrphan(found, claim.metadata.labels)) return null;
@@ -48,7 +58,8 @@ export async function maintainSharedClaim(
     return null;
   }
   const isUsable = found !== null && hasWantedClass(found, cluster);
-  if (found !== null && run.state === 'missing') await adapt(deps, found, cluster, write);
+  if (found !== null && run.state === 'missing')
+    await adapt(deps, found, { ...seen, cluster }, write);
   if (!isUsable && !(await isRetained(deps, cluster, write))) return null;
   const shared = { ...seen, claimName: name.name };
   if (found !== null) return shared;
@@ -79,17 +90,20 @@ function mayShare({ backup, run }: BackupObservation): boolean {
 async function adapt(
   deps: Deps,
   claim: KubeObject,
-  cluster: SourceCluster,
+  seen: BackupObservation & { readonly cluster: SourceCluster },
   write: Write,
 ): Promise<void> {
+  const { cluster } = seen;
   if (!hasWantedClass(claim, cluster)) return await remove(deps, claim, write);
-  if (!isTooSmall(claim, cluster)) return;
-  const value = { spec: { resources: { requests: { storage: volumeSizeOf(cluster.object) } } } };
+  const storage = workVolumeSize(seen, cluster);
+  if (!isSmallerThan(claim, storage)) return;
+  const value = { spec: { resources: { requests: { storage } } } };
   const grown = await deps.client
     .patch(CLAIMS, claim.metadata, { type: 'merge', value }, write)
     // 403: its class cannot expand volumes. 422: it is not bound.
     .catch(unless((error) => error instanceof ApiError && [403, 422].includes(error.code)));
-  if (grown === null) await remove(deps, claim, write);
+  // Each replacement leaves a volume behind, so a mere estimate causes none.
+  if (grown === null && storage === volumeSizeOf(cluster.object)) await remove(deps, claim, write);
 }
 
 async function remove({ client }: Deps, { metadata }: KubeObject, write: Write): Promise<void> {
@@ -117,9 +131,4 @@ async function isRetained(
 function hasWantedClass(claim: KubeObject, { spec }: SourceCluster): boolean {
   const wanted = spec.backup?.job?.storageClassName ?? spec.storage.storageClassName;
   return wanted === undefined || wanted === recordOf(claim['spec'])['storageClassName'];
-}
-
-function isTooSmall(claim: KubeObject, { object }: SourceCluster): boolean {
-  const { storage } = recordOf(recordOf(recordOf(claim['spec'])['resources'])['requests']);
-  return (readQuantity(String(storage)) ?? 0) < (readQuantity(volumeSizeOf(object)) ?? 0);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JOB_VARIABLES } from '@radondb/api/backup';
-import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { MYSQL_CLUSTERS, PODS } from '@radondb/kube/resources';
 import { BackupWorld, named, STORE } from './world.ts';
 
 async function started(world, spec) {
@@ -65,4 +65,43 @@ describe('the pod of a backup Job', () => {
     const expected = new RegExp(`kubectl describe job ${metadata.name}.*ResourceQuota`);
     assert.match(world.backup('one').status.progress.message, expected);
   });
+});
+
+describe('the zone of a backup Job', () => {
+  const ZONE = 'topology.kubernetes.io/zone';
+  const replica = (name, lagMs) => ({ name, role: 'replica', lagMs });
+  const primary = { name: 'demo-0', role: 'primary' };
+  const three = [primary, replica('demo-1', 0), replica('demo-2', 5)];
+  for (const [what, members, zones, donors] of [
+    ['of a replica', three, 'abc', { b: 'demo-1', c: 'demo-2' }],
+    ['of the first replica if pods have no zone label', three, '', { '': 'demo-1' }],
+    ['of no unreachable replica', three.with(1, replica('demo-1')), 'abc', { c: 'demo-2' }],
+    ['of a single member', [primary, { ...three[1], role: 'reader' }], 'ab', { a: 'demo-0' }],
+  ])
+    it(`is preferably that ${what}`, async () => {
+      await using world = await BackupWorld.start();
+      const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
+      const spec = { backup: { store: STORE }, pod: { affinity: { nodeAffinity } } };
+      await world.put(MYSQL_CLUSTERS, named('demo'), { spec });
+      for (const [n, zone] of [...zones].entries())
+        await world.put(PODS, named(`demo-${n}`), {}, { [ZONE]: zone });
+      await world.setCluster({ Available: 'True', Ready: 'True' }, { members, primary: 'demo-0' });
+      await world.addBackup('one');
+      const { affinity, containers } = world.job('one').pod;
+      const key = 'statefulset.kubernetes.io/pod-name';
+      const matchExpressions = [{ key, operator: 'In', values: Object.values(donors) }];
+      const podAffinityTerm = { topologyKey: ZONE, labelSelector: { matchExpressions } };
+      assert.deepEqual(affinity, {
+        nodeAffinity,
+        podAffinity: {
+          preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }],
+        },
+      });
+      const variable = (wanted) => containers[0].env.find(({ name }) => name === wanted);
+      assert.deepEqual(JSON.parse(variable(JOB_VARIABLES.donors).value), donors);
+      assert.equal(
+        variable(JOB_VARIABLES.zone)?.valueFrom.fieldRef.fieldPath,
+        zones === '' ? undefined : `metadata.labels['${ZONE}']`,
+      );
+    });
 });

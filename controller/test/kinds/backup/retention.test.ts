@@ -45,6 +45,39 @@ test('a problem of retention is a condition and a metric until a run has none', 
   assert.deepEqual(await seen(), ['In the second store: denied.', '1']);
 });
 
+test('retention says what is left, and continues for as long as it gets further', async () => {
+  await using world = await BackupWorld.start({ automatic: false });
+  await world.addBackup('a', { verify: false });
+  const runAgain = async (result) => {
+    await world.finish('a', result);
+    const { left } = world.backup('a').status.retention;
+    world.nowMs += 30_000;
+    await world.settle();
+    return [left, world.job('a')?.request.task.kind];
+  };
+  const deleted = Array.from({ length: 50 }, (_, n) => `id-${n}`);
+  const first = { ...world.successOf('a'), retention: { deleted, left: 70 } };
+  assert.deepEqual(await runAgain(first), [70, 'retain']);
+  assert.equal(world.backup('a').status.retention.left, 70);
+  assert.deepEqual(await runAgain({ retention: { deleted, left: 20 } }), [20, 'retain']);
+  const problem = { reason: 'StoreAccessDenied', message: 'It is locked' };
+  const locked = { retention: { deleted: ['one'], left: 20, problem } };
+  assert.deepEqual(await runAgain(locked), [20, undefined]);
+  world.nowMs += 24 * 3_600_000;
+  await world.settle();
+  assert.deepEqual(await runAgain({ retention: { deleted: ['z'] } }), [undefined, undefined]);
+});
+
+test('a Backup that is being deleted takes no place in the result of retention', async () => {
+  await using world = await BackupWorld.start({ automatic: false });
+  await world.addBackup('a', { verify: false }, { 'radondb.com/backup-schedule': 'daily' });
+  await world.finish('a');
+  await world.patch(BACKUPS, named('a'), { metadata: { finalizers: ['example.com/stuck'] } });
+  await world.delete(BACKUPS, named('a'));
+  await world.addBackup('b');
+  assert.deepEqual(world.job('b').request.task.policy.keepers, {});
+});
+
 test('a schedule takes a backup every night after the clock was ahead', () => {
   const metadata = { name: 'nightly', creationTimestamp: dayOf(0) };
   const spec = { clusterRef: { name: 'demo' }, schedule: '0 2 * * *', verify: false };

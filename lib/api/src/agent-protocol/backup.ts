@@ -7,7 +7,11 @@ import { refusing } from './protocol-error.ts';
 /** How long the primary waits for a replica to catch up before it offers itself as the donor. */
 export const DONOR_WAIT_MS = 30_000;
 
-const donorRequest = Type.Object({ clusterId: text });
+const donorRequest = Type.Object({
+  clusterId: text,
+  /** A replica in the zone of the Job. It is the donor if it qualifies and catches up quickly. */
+  preferred: Type.Optional(text),
+});
 /** The donor has every transaction that was committed before the request. */
 const donorAnswer = Type.Object({
   member: text,

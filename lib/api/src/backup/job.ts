@@ -32,6 +32,9 @@ export const JOB_VARIABLES = Object.freeze({
   clusterConfig: 'RADONDB_CLUSTER_CONFIG',
   /** The bytes that the Job plans with, if that is less than its memory limit. */
   memoryBudget: 'RADONDB_MEMORY_BUDGET',
+  /** A JSON object with the preferred donor for each zone. An unknown zone is the empty string. */
+  donors: 'RADONDB_DONORS',
+  zone: 'RADONDB_ZONE',
 });
 /** A small young generation makes Node free the buffers of a transfer sooner. */
 export const JOB_NODE_ARGS = ['--max-semi-space-size=1'] as const;
@@ -42,6 +45,9 @@ export const JOB_EXIT_CODES = Object.freeze({ failed: 1, permanent: 78 });
 
 /** Small segments wait ten minutes for their merge, so the copy is less than 15 minutes behind. */
 export const COPY_EVERY_MS = 3 * 60_000;
+
+/** The IDs of this many deleted backups fit in a termination message. The next Job continues. */
+export const MAX_DELETIONS = 50;
 
 const housekeepingSchema = Type.Object({
   /** Without it, nothing is deleted. */
@@ -174,8 +180,10 @@ const resultSchema = Type.Object({
   proof: Type.Optional(proofResultSchema),
   retention: Type.Optional(
     Type.Object({
-      /** The IDs of the deleted backups. One run deletes at most 50. */
+      /** The IDs of the deleted backups. */
       deleted: Type.Array(text),
+      /** The number of expired backups that are still in the store. */
+      left: Type.Optional(count),
       /** Why something could not be deleted. It does not fail the task. */
       problem: Type.Optional(failureSchema),
       warning: Type.Optional(text),

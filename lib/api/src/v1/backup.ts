@@ -173,6 +173,7 @@ const statusSchema = Type.Object(
             ...listAtomic,
             description: 'IDs of the backups that were deleted.',
           }),
+          left: optionalCount('Number of expired backups that are still in the store.'),
           problem: optionalText('Why something could not be deleted or recorded.'),
           warning: optionalText(
             'Set if the object lock of the bucket is shorter than the recovery window needs.',
@@ -210,6 +211,9 @@ const statusSchema = Type.Object(
       ),
     ),
     jobs: optionalCount('Number of Jobs so far.'),
+    needsFullVolume: Type.Optional(
+      Type.Boolean({ description: "Set if a Job failed with a smaller volume than a member's." }),
+    ),
     retry: Type.Optional(
       Type.Object(
         {

@@ -61,8 +61,7 @@ const jobSchema = Type.Object(
     storageClassName: Type.Optional(
       Type.String({
         ...storageSchema.properties.storageClassName,
-        description:
-          'StorageClass of the temporary volume, which is as large as that of a member. Defaults to the class of spec.storage.',
+        description: 'StorageClass of the temporary volume. Defaults to that of spec.storage.',
       }),
     ),
     maxBandwidth: Type.Optional(

@@ -37,6 +37,7 @@ export const storageStatusSchema = Type.Object(
     size: Type.Optional(
       text('Size of the volumes. It exceeds spec.storage.size after automatic expansion.'),
     ),
+    dataSize: Type.Optional(text('Size of the data without binary logs, in whole Gi.')),
     usedPercent: Type.Optional(
       Type.Integer({
         description: 'Usage of the fullest volume. Omitted for volumes that share a file system.',

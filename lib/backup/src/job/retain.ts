@@ -4,6 +4,7 @@ import { separateCommand } from '@radondb/api';
 import {
   type Housekeeping,
   type JobResult,
+  MAX_DELETIONS,
   type RetentionPolicy,
   type Timeline,
   timelineFolder,
@@ -29,9 +30,6 @@ import { removeBackup, removeTimeline } from './delete-backup.ts';
 import { failureOf } from './failure.ts';
 import type { Job } from './job.ts';
 
-/** The IDs must fit in the termination message of the Job. */
-const MAX_DELETIONS = 50;
-
 type Retained = NonNullable<JobResult['retention']>;
 /** Runs a step whose failure is reported, and does not stop the other steps. */
 type Attempt = (step: () => Promise<unknown>) => Promise<void>;
@@ -45,6 +43,7 @@ interface Order extends Housekeeping {
 
 interface Run {
   readonly deleted: Set<string>;
+  readonly left: Set<string>;
   readonly attempt: Attempt;
   readonly maxReadBytes: number;
   readonly isCopy: boolean;
@@ -67,6 +66,7 @@ export async function retain(job: Job, housekeeping: Order, before?: Retained): 
   } = housekeeping;
   job.report({ phase: 'Deleting', message: 'Deleting expired backups' });
   const deleted = new Set(before?.deleted);
+  const left = new Set<string>();
   const errors: unknown[] = [];
   const attempt: Attempt = async (step) => {
     await step().catch((error: unknown) => {
@@ -80,7 +80,8 @@ export async function retain(job: Job, housekeeping: Order, before?: Retained): 
       const clocks = await readClocks(job);
       // The time stands still, so that the window cannot move past a backup while it is checked.
       const now = (): number => agreedTime(clocks);
-      await apply({ ...job, now }, policy, { deleted, attempt, maxReadBytes, isCopy, replaces });
+      const run = { deleted, left, attempt, maxReadBytes, isCopy, replaces };
+      await apply({ ...job, now }, policy, run);
       const skew = describeSkew(clocks);
       if (skew !== undefined) throw new Error(skew);
     });
@@ -94,6 +95,7 @@ export async function retain(job: Job, housekeeping: Order, before?: Retained): 
   const warning = await describeShortLock(job, housekeeping);
   return {
     deleted: [...deleted].slice(-MAX_DELETIONS),
+    ...(left.size > 0 && { left: left.size }),
     ...(warning && { warning }),
     ...(errors.length > 0 && { problem: failureOf(errors[0]) }),
   };
@@ -110,7 +112,7 @@ async function requireOneHistory({ store, timeline, signal }: Job): Promise<void
 async function apply(
   job: Job,
   policy: RetentionPolicy,
-  { deleted, attempt, maxReadBytes, isCopy, replaces }: Run,
+  { deleted, left, attempt, maxReadBytes, isCopy, replaces }: Run,
 ): Promise<void> {
   const { store, timeline, signal } = job;
   const records = await readRecords(store, timeline, ['retention', 'origin'], { signal });
@@ -131,12 +133,15 @@ async function apply(
     const successors = plan.successors.map((it) => (isCopy ? { ...it, verified: null } : it));
     mayDelete = await checkSuccessors(job, successors, maxReadBytes);
   });
-  for (const backup of mayDelete ? plan.expired.slice(0, MAX_DELETIONS - deleted.size) : []) {
+  // The additional attempts get past backups that are held or locked.
+  for (const backup of mayDelete ? plan.expired.slice(0, 2 * MAX_DELETIONS) : []) {
+    if (deleted.size >= MAX_DELETIONS) break;
     await attempt(async () => {
       await removeBackup({ ...job, timeline: backup.timeline }, backup.id);
       deleted.add(backup.id);
     });
   }
+  for (const { id } of plan.expired) if (!deleted.has(id)) left.add(id);
   for (const id of plan.abandoned) await attempt(() => removeBackup(job, id));
   for (const it of mayDelete ? ended : [])
     await attempt(() => expireTimeline({ ...job, timeline: it }));

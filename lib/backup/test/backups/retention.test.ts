@@ -187,6 +187,7 @@ test('B8: retention deletes only covered segments, and reports a store that refu
   job.hooks.before = () => Promise.reject(new StoreError('STORE_DENIED', 'object lock'));
   assert.deepEqual(await retain(job, { policy: BOTH_DAILY }), {
     deleted: [],
+    left: 1,
     problem: { reason: 'StoreAccessDenied', message: 'object lock' },
   });
   job.hooks.before = async () => {};
@@ -197,6 +198,21 @@ test('B8: retention deletes only covered segments, and reports a store that refu
     { deleted: [idOf(1)] },
     'its object remains',
   );
+});
+
+test('retention counts the expired backups that a run leaves to the next one', async (t) => {
+  const job = await aJob(t);
+  const ids = new Set<string>();
+  for (let n = 1; n <= 54; n += 1) ids.add((await storeBackup(t, job, aManifest(n, 60 - n))).id);
+  const run = async () => {
+    const policy = { ...daily(2), keepers: { 'schedule-daily': [...ids] } };
+    const { deleted, left } = await retain(job, { policy });
+    for (const id of deleted) ids.delete(id);
+    return [deleted.length, left];
+  };
+  assert.deepEqual(await run(), [50, 2]);
+  assert.deepEqual(await run(), [2, undefined]);
+  assert.equal((await listBackups(job.store, job.timeline)).backups.length, 2);
 });
 
 /** The older backup has a mark that the store refuses to delete. */
@@ -332,6 +348,7 @@ test('a newer backup is read in place of one in a cold storage class', async (t)
   const run = () => retain(job, { policy: { ...BOTH_DAILY, ...daily(2) } });
   assert.deepEqual(await run(), {
     deleted: [],
+    left: 1,
     problem: { reason: 'StoreAccessDenied', message: 'archived' },
   });
   cold = /3\/data\.tar/;

@@ -2626,7 +2626,7 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 253
-                          description: StorageClass of the temporary volume, which is as large as that of a member. Defaults to the class of spec.storage.
+                          description: StorageClass of the temporary volume. Defaults to that of spec.storage.
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
@@ -6158,6 +6158,9 @@ spec:
                     size:
                       type: string
                       description: Size of the volumes. It exceeds spec.storage.size after automatic expansion.
+                    dataSize:
+                      type: string
+                      description: Size of the data without binary logs, in whole Gi.
                     usedPercent:
                       type: integer
                       description: Usage of the fullest volume. Omitted for volumes that share a file system.
@@ -7801,6 +7804,9 @@ spec:
                       description: IDs of the backups that were deleted.
                       items:
                         type: string
+                    left:
+                      type: integer
+                      description: Number of expired backups that are still in the store.
                     problem:
                       type: string
                       description: Why something could not be deleted or recorded.
@@ -7864,6 +7870,9 @@ spec:
                 jobs:
                   type: integer
                   description: Number of Jobs so far.
+                needsFullVolume:
+                  type: boolean
+                  description: Set if a Job failed with a smaller volume than a member's.
                 retry:
                   type: object
                   required:

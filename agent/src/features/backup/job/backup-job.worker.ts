@@ -36,7 +36,10 @@ export function main(_input: never, { signal }: WorkerContext): Promise<number> 
       await dropDonorIdentity(directory, null);
       return await readSnapshotData(directory);
     },
-    openSource: (clusterId, log) =>
-      openClusterSource({ clusterFile, place: pod(), clusterId, log }),
+    openSource(clusterId, log) {
+      const donors = JSON.parse(env[JOB_VARIABLES.donors] ?? '{}') as Record<string, string>;
+      const preferred = donors[env[JOB_VARIABLES.zone] ?? ''];
+      return openClusterSource({ clusterFile, place: pod(), clusterId, preferred, log });
+    },
   });
 }

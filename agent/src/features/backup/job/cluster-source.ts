@@ -17,9 +17,10 @@ export async function openClusterSource(options: {
   readonly clusterFile: string;
   readonly place: PodEnvironment;
   readonly clusterId: string;
+  readonly preferred?: string | undefined;
   readonly log: EventLog;
 }): Promise<BackupSource> {
-  const { place, clusterId, log } = options;
+  const { place, clusterId, preferred, log } = options;
   const cluster = parseClusterConfig(JSON.parse(await readFile(options.clusterFile, 'utf8')));
   // The Job presents the certificate of the first member.
   const member = cluster.members[0]?.name ?? '';
@@ -49,7 +50,8 @@ export async function openClusterSource(options: {
   return {
     async donor(signal) {
       const donor = await ask(
-        (peer) => client.backupDonor(peer, { clusterId }, { signal }),
+        (peer) =>
+          client.backupDonor(peer, { clusterId, ...(preferred && { preferred }) }, { signal }),
         signal,
       );
       const peer = peers.find(({ name }) => name === donor.member);

@@ -17,7 +17,7 @@ import { replacementObstacle, whyClonesMayLackRows } from './obstacles.ts';
 import { STORAGE_REASONS } from './reasons.ts';
 import { nextReplacementStep, outdatedVolumes } from './replacement.ts';
 import { type StorageState, volumesOf, votersNeeded } from './state.ts';
-import { usualSize } from './volume.ts';
+import { GIB, usualSize } from './volume.ts';
 
 const REPLACING_MS = 1_000;
 
@@ -57,6 +57,7 @@ export function planStorage(input: StorageInput): StoragePlan {
   const isBound = volumes.some(({ capacityBytes }) => capacityBytes !== null);
   const status = {
     ...(isBound && { size: usualSize(volumes, { size: '0' }) }),
+    ...(isBound && fit.dataBytes !== null && { dataSize: `${Math.ceil(fit.dataBytes / GIB)}Gi` }),
     ...(expansion.usedPercent !== undefined && { usedPercent: expansion.usedPercent }),
     ...(step.record && { replacement: step.record }),
     ...(repair.lost.length > 0 && { lostMembers: [...repair.lost] }),

@@ -31,7 +31,8 @@ suite('automatic expansion', () => {
       'Requested expansion of data-demo-2 from 10Gi to 12Gi: it is 81% full, and the threshold is 80%',
     ]);
     assert.deepEqual([world.cluster.spec, restarts(world), reasonOf(world)], [spec, [], undefined]);
-    assert.deepEqual(world.cluster.status.storage, { size: '10Gi', usedPercent: 79 });
+    const { storage } = world.cluster.status;
+    assert.deepEqual(storage, { size: '10Gi', dataSize: '1Gi', usedPercent: 79 });
   });
 
   test('takes a larger step when one step would leave the volume above the threshold', async () => {
