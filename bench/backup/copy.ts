@@ -30,10 +30,16 @@ const source = await openStore(first.settings, first.mounts);
 const target = await openStore(second.settings, second.mounts);
 const common = { PATH: process.env['PATH'], HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' };
 
+/** Of the child processes that have ended. */
+async function childrenCpuSeconds(): Promise<number> {
+  const fields = (await readFile('/proc/self/stat', 'utf8')).split(') ')[1].split(' ');
+  return (Number(fields[13]) + Number(fields[14])) / 100;
+}
+
 /** From the start of the process to its exit. Afterwards, the copy is checked and removed. */
 async function measure(file: string, args: readonly string[], env: object) {
   await run('sync', ['--file-system', folder]);
-  const startedMs = performance.now();
+  const [startedMs, cpuBefore] = [performance.now(), await childrenCpuSeconds()];
   const running = run(file, args, { env: { ...common, ...env } });
   let mib = 0;
   const sample = async () => {
@@ -43,10 +49,11 @@ async function measure(file: string, args: readonly string[], env: object) {
   const sampling = setInterval(() => void sample(), 50);
   await running.finally(() => clearInterval(sampling));
   const seconds = (performance.now() - startedMs) / 1_000;
+  const cpuSeconds = (await childrenCpuSeconds()) - cpuBefore;
   const copied = new Map(await Array.fromAsync(target.list(FOLDER), (it) => [it.key, it.bytes]));
   for await (const it of source.list(FOLDER)) assert.equal(copied.get(it.key), it.bytes, it.key);
   for (const key of copied.keys()) await target.delete(key);
-  return { seconds, mib };
+  return { seconds, cpuSeconds, mib };
 }
 
 function job() {
@@ -83,7 +90,8 @@ try {
   await fillStore(source, { parts, partBytes, segments, segmentBytes: SEGMENT_BYTES });
   print(`${values.size} GB: a backup of ${parts} parts, and ${segments} segments`);
   const [ratios, peaks] = [[], []];
-  const described = ({ seconds, mib }) => `${seconds.toFixed(1)} s, ${mib.toFixed(0)} MiB`;
+  const described = ({ seconds, cpuSeconds, mib }) =>
+    `${seconds.toFixed(1)} s, ${cpuSeconds.toFixed(1)} s of CPU time, ${mib.toFixed(0)} MiB`;
   for (let pair = 0; pair < pairs; pair += 1) {
     const early = pair % 2 === 0 ? await rclone() : null;
     const [ours, theirs] = [await job(), early ?? (await rclone())];
