@@ -4,7 +4,6 @@ import { computeStatus } from '../src/status.ts';
 import { aCluster, aMemberReport } from './builders.ts';
 
 const LOST = 'A clone copies only InnoDB tables, so these lost their rows on this member: app.a.';
-/** As the agents up to 0.5.0 word it. */
 const EMPTIED = {
   type: 'TablesEmptied',
   status: 'True',
