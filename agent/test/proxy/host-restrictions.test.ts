@@ -29,9 +29,13 @@ test('a network admits the addresses that it contains, in both notations', async
       const network = new BlockList();
       network.addSubnet(base, bits);
       const mask = [0, 8, 16, 24].map((it) => 256 - 2 ** Math.min(8, Math.max(0, it + 8 - bits)));
+      const first = mask.map((it, at) => it & base.split('.')[at]).join('.');
       for (const address of [base, other, base.replace(/\d+$/, '77')])
-        for (const pattern of [`${base}/${bits}`, `${base}/${mask.join('.')}`])
-          assert.equal(admits(pattern, address), network.check(address), pattern);
+        for (const suffix of [bits, mask.join('.')]) {
+          assert.equal(admits(`${first}/${suffix}`, address), network.check(address), first);
+          // MySQL masks only the client's address, so a pattern with host bits admits nobody.
+          if (base !== first) assert.equal(admits(`${base}/${suffix}`, address), false, base);
+        }
     }),
     SEED,
   );

@@ -20,7 +20,8 @@ export function admits(pattern: string, address: string): boolean {
   if (network === null) return admitsAll(pattern) || isLike(pattern.toLowerCase(), address);
   const [, base = '', bits, dotted] = network;
   const mask = dotted === undefined ? -(2 ** (32 - Number(bits))) | 0 : numberOf(dotted);
-  return isIPv4(address) && mask !== 0 && ((numberOf(address) ^ numberOf(base)) & mask) === 0;
+  // MySQL masks only the client's address, so a pattern with host bits admits nobody.
+  return isIPv4(address) && mask !== 0 && (numberOf(address) & mask) === numberOf(base);
 }
 
 function numberOf(address: string): number {
