@@ -32,15 +32,22 @@ export interface Inventory {
   readonly ignoresCase: boolean;
 }
 
+/** Equal for names that differ only in characters other than ASCII letters and digits. */
+const outline = (...names: string[]): string =>
+  names.map((it) => it.replaceAll(/\W/gu, '?').toLowerCase()).join('.');
+
 export class Catalog {
   readonly #ignoresCase: boolean;
   readonly #schemas: Set<string>;
   readonly #objects: Map<string, ExistingObject>;
+  readonly #outlines = new Map<string, ExistingObject>();
 
   constructor({ schemas, objects, ignoresCase }: Inventory) {
     this.#ignoresCase = ignoresCase;
     this.#schemas = new Set(schemas.map((name) => this.#fold(name)));
     this.#objects = new Map(objects.map((object) => [this.key(object), object]));
+    for (const it of objects.filter(({ kind }) => kind === 'TABLE'))
+      this.#outlines.set(outline(it.schema), it).set(outline(it.schema, it.name), it);
   }
 
   /** Equal for two names of one object. Tables and views share a namespace. */
@@ -73,6 +80,11 @@ export class Catalog {
 
   find(object: SchemaObject): ExistingObject | undefined {
     return this.#objects.get(this.key(object));
+  }
+
+  /** An existing table that a misread name of a schema, or of a schema and a table, could mean. */
+  findSimilar(names: readonly string[]): ExistingObject | undefined {
+    return /\P{ASCII}/u.test(names.join('')) ? this.#outlines.get(outline(...names)) : undefined;
   }
 
   remove(object: SchemaObject): void {

@@ -12,6 +12,9 @@ export interface Verdict {
 }
 
 const REPLACING_VERBS = /^(CREATE|DROP|RENAME|TRUNCATE|DELETE|REPLACE)$/;
+/** MySQL maps some characters of these sets differently than the standards, which `decode` follows. */
+const OWN_MAPPING =
+  /^(armscii8|big5|cp866|eucjpms|gb18030|gb2312|greek|hebrew|koi8u|latin5|macroman|sjis|tis620|ujis)$/;
 const HARMLESS: Verdict = { drops: [], rewrites: [], isRedundant: false };
 
 export class OverwriteGuard {
@@ -56,8 +59,12 @@ export class OverwriteGuard {
     const existing = objects
       .flatMap((object) => this.#catalog.find(object) ?? [])
       .filter((object) => verb !== 'DROP' || object.kind === kind);
-    if (existing.length === 0)
-      return { ...HARMLESS, isRedundant: this.#dropsNothingOfOurs(statement, objects) };
+    if (existing.length === 0) {
+      const isRedundant = this.#dropsNothingOfOurs(statement, objects);
+      if (kind === 'TABLE' && verb !== 'CREATE' && !isRedundant)
+        for (const { schema, name } of objects) this.checkSimilar(statement, schema, name);
+      return { ...HARMLESS, isRedundant };
+    }
     const rewrites = this.claim(existing);
     if (verb === 'RENAME') for (const object of existing) this.#catalog.remove(object);
     if (verb !== 'CREATE' && (verb !== 'DROP' || objects.length > 1))
@@ -84,6 +91,15 @@ export class OverwriteGuard {
         `The ${describe(first)} already exists. Use --overwrite to replace it, or import into another database.`,
       );
     return existing.map(({ name }) => ({ kind: 'replaced', detail: name, edits: [] }));
+  }
+
+  /** Refuses a name that the server could read as that of an existing table, or of its schema. */
+  checkSimilar({ dialect: { charset } }: Statement, ...names: string[]): void {
+    const similar = OWN_MAPPING.test(charset) && this.#catalog.findSimilar(names);
+    if (similar && !this.#overwrite)
+      this.#refuse(
+        `In the character set ${charset}, ${quoteName(...names)} may name the existing ${describe(similar)} or its database. Convert the file to utf8mb4, or import into another database.`,
+      );
   }
 
   /** Such a DROP could only hit a table that another client has created during the import. */

@@ -188,6 +188,7 @@ export class Planner {
     if (verb === 'CREATE') return this.#planCreateDatabase(statement, schema, rewrites);
     if (verb !== 'DROP') return { ...rewritten(statement, rewrites), before: this.#select() };
     const replaced = this.guard.claim(this.#catalog.objectsIn(schema));
+    if (replaced.length === 0) this.guard.checkSimilar(statement, schema);
     this.#catalog.removeSchema(schema);
     this.#tables.dropSchema(schema);
     this.#selected = null;

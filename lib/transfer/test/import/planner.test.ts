@@ -272,3 +272,27 @@ test('an existing table is recognized in every character set, or the statement i
     assert.throws(truncate(charset, 'cafe', 'cafe'), /already exists/);
   }
 });
+
+test('a name that MySQL maps differently than the standard does not escape the check', () => {
+  for (const [charset, bytes, name] of [
+    ['big5', '\xc7\x40', 'エ'],
+    ['cp866', 'm\xfd', 'm²'],
+    ['greek', 'a\xa2', 'aʼ'],
+    ['macroman', '\xbd', '\u03a9'],
+    ['sjis', '1\x81\x609', '1\u301c9'],
+  ]) {
+    const run = (sql, options) => {
+      const objects = [existing('TABLE', name), { ...existing('TABLE', 't'), schema: name }];
+      const { plan } = aPlanner({ objects, ...options });
+      plan(`SET NAMES ${charset}`);
+      return plan(sql.replace('?', `\`${bytes}\``));
+    };
+    for (const sql of ['TRUNCATE TABLE ?', 'DELETE FROM ?.t', 'DROP TABLE ?', 'DROP DATABASE ?']) {
+      assert.throws(() => run(sql), /may name the existing table/, `${charset}: ${sql}`);
+      assert.ok(run(sql, { overwrite: true }).sql);
+    }
+    // What mysqldump writes cannot replace the table, and is accepted as before.
+    assert.equal(run('DROP TABLE IF EXISTS ?').sql, null);
+    assert.ok(run('CREATE TABLE ? (id INT PRIMARY KEY)').sql);
+  }
+});
