@@ -159,3 +159,18 @@ test('lost XA transactions come with their steps, unless another member may have
   assert.match(stalledWith({ says, A: held, spec: NO_FAILOVER }).message, /failover is off/u);
   assert.match(stalledWith({ says, A: held, B: { fencedByHand: true } }).message, /unfence/u);
 });
+
+test('lost XA transactions are applied to the last primary, where no later change follows them', () => {
+  const times = { noticedAtMs: 1, revokedAtMs: 2, electedAtMs: 3, openedAtMs: 4 };
+  const failovers = [{ epoch: 1, kind: 'bootstrap', from: null, to: 'B', ...times, steps: [] }];
+  const held = (last, lastPrimaryEpoch) => ({
+    lostXa: { gtids: `u:${last}`, folder: '/saved' },
+    mysql: aMysqlReport({ gtidRetrieved: String(gtids('1:1-100')) }),
+    disk: { hasData: true, lastPrimaryEpoch },
+    failovers,
+  });
+  const members = { A: held(97, null), B: held(100, 1), C: held(98, null) };
+  const { message } = stalledWith({ says: noCandidate, ...members });
+  assert.match(message, /--include-gtids=u:100 .* recover demo B /su);
+  assert.match(message, /can include intact/u);
+});

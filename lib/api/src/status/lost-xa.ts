@@ -2,7 +2,7 @@
 import type { MemberReport } from '../agent-protocol.ts';
 import { countGtids, EMPTY_GTIDS } from '../gtid.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
-import { contentOf } from './survivor.ts';
+import { contentOf, lastPrimary } from './survivor.ts';
 
 /** Only the agent's account may run BINLOG statements on a member that is closed to clients. */
 const CLIENT =
@@ -15,9 +15,9 @@ export function lostXaAdvice(
   unreachable: readonly string[],
 ): string | null {
   const count = (it: MemberReport): number => countGtids(contentOf(it) ?? EMPTY_GTIDS);
-  const [best] = reports
-    .filter(({ lostXa }) => lostXa?.folder !== undefined)
-    .toSorted((a, b) => count(b) - count(a));
+  const holders = reports.filter(({ lostXa }) => lostXa?.folder !== undefined);
+  // A replica can have applied later changes of the lost rows, which the steps would overwrite.
+  const best = lastPrimary(holders) ?? holders.toSorted((a, b) => count(b) - count(a))[0];
   if (best?.lostXa === undefined) return null;
   const { member, lostXa } = best;
   const { name, namespace = 'default' } = metadata;
@@ -26,6 +26,7 @@ export function lostXaAdvice(
   return [
     `Crash recovery may have rolled back the XA transactions ${lostXa.gtids}, and no available member is known to have their rows, so the cluster stays closed.`,
     ...unreachable.map((it) => `${it} does not answer and may have them: bring it back first.`),
+    'The list can include intact transactions, and applying one again can duplicate or overwrite rows. Leave out those that the member has.',
     `Their binlog is in ${lostXa.folder} on ${member}. To copy it, review them, and apply them to ${member}, run:`,
     `  kubectl cp -n ${namespace} -c mysql ${member}:${lostXa.folder} ${member}-xa`,
     `  ${read} --verbose --base64-output=DECODE-ROWS ${files}`,

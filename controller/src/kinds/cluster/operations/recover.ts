@@ -145,6 +145,14 @@ function poll(record: OperationStatus, input: OperationsInput): OperationStatus 
       `${view.log?.primary} was elected primary before anything was changed: nothing is lost.`,
       input,
     );
+  const isClosedForXa = isBegun && view.members.get(member)?.lostXa?.folder !== undefined;
+  if (isClosedForXa && record.acceptedAt === undefined)
+    return ended(
+      record,
+      'Failed',
+      `${member} may lack the rows of XA transactions, so the cluster stays closed. The condition Stalled has the steps.`,
+      input,
+    );
   const cancellation = isBegun ? null : whyCanceled(record, { ...input, reports: view.members });
   if (cancellation !== null)
     return ended(record, 'Failed', `${cancellation}: no data was discarded.`, input);

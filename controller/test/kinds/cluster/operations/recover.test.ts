@@ -19,6 +19,7 @@ import {
   PODS,
 } from '@radondb/kube/resources';
 import { CLUSTER_ID_LABEL } from '../../../../src/kinds/cluster/resources/metadata.ts';
+import { reporting } from '../support/passing-time.ts';
 import { converge, reconcileOnce } from '../support/reconcile-once.ts';
 import { World } from '../support/world.ts';
 
@@ -90,6 +91,28 @@ suite('radondb.com/recover', () => {
     );
     assert.equal(config(world).clusterId, `${clusterId}.1`, 'once');
     assert.equal(world.running().length, 3);
+  });
+
+  test('ends if the member then stays closed for XA transactions, so that their steps are shown', async () => {
+    const world = await aClusterWithoutMajority();
+    const lostXa = { gtids: 'u:7' };
+    reporting(world, ({ member }) => (member === 'demo-1' ? { lostXa } : {}));
+    ask(world, 'a member=demo-1');
+    for (let turn = 0; turn < 12; turn += 1) await moved(world);
+    assert.deepEqual(config(world).recovery, { id: 'a', member: 'demo-1', epoch: 7 });
+    assert.equal(recovery(world)?.state, 'Running');
+    // The member is elected, saves the binlog, and declines.
+    lostXa.folder = '/saved';
+    world.findings = [{ type: 'Available', status: 'False', reason: 'NoCandidate', message: '' }];
+    for (let turn = 0; turn < 3; turn += 1) await moved(world);
+    assert.equal(recovery(world)?.state, 'Failed');
+    const { conditions } = world.cluster['status'];
+    assert.match(conditions.find(({ type }) => type === 'Stalled').message, /include-gtids=u:7/);
+
+    ask(world, 'b member=demo-1');
+    for (let turn = 0; turn < 12; turn += 1) await moved(world);
+    assert.equal(config(world).recovery.acceptsLostXa, true);
+    assert.equal(recovery(world)?.state, 'Running');
   });
 
   test('ends if a primary is elected before anything was changed, however late that is observed', async () => {
