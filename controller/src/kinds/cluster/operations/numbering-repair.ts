@@ -65,8 +65,6 @@ function nextRebuild(
   const run = primary.verify?.finished.find((it) => it.id === id);
   if (run === undefined || !findsOnly(run, primary.verify?.numbering?.tables ?? [])) return null;
   const { differences = [] } = storedStatus(input).verify ?? {};
-  // A later comparison has found something that this one does not explain.
-  if (differences.some(({ foundAt }) => Date.parse(foundAt) !== run.finishedAtMs)) return null;
   const isRebuilt = (name: string): boolean =>
     records.some(
       ({ operation, member, state, finishedAt = '' }) =>
@@ -75,6 +73,13 @@ function nextRebuild(
         state === 'Done' &&
         Date.parse(finishedAt) > run.finishedAtMs,
     );
+  // A scheduled comparison can end during a long clone, and find the same differences again.
+  const isExplained = ({ member, object, foundAt }: (typeof differences)[number]): boolean => {
+    const found = run.members.find((it) => it.member === member)?.comparison?.differences ?? [];
+    const isRepeated = !isRebuilt(member) && found.some(({ name }) => name === object);
+    return isRepeated || Date.parse(foundAt) === run.finishedAtMs;
+  };
+  if (!differences.every(isExplained)) return null;
   const step = run.members
     .map(({ member }, index) => ({ id: `${id}/${index}`, member }))
     .find(({ member }) => differences.some((it) => it.member === member) && !isRebuilt(member));

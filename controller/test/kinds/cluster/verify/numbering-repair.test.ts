@@ -71,6 +71,15 @@ test('a replica with the same numbers is left alone', async () => {
   assert.deepEqual(rebuilt(), ['rebuild demo-2']);
 });
 
+test('a later comparison that finds the same rows does not stop the repair', async () => {
+  const { world, compareAll, finish, rebuilt } = await numbered();
+  await compareAll();
+  world.nowMs += 1;
+  finish({ id: 'schedule/nightly' });
+  await pass(world, 20);
+  assert.deepEqual(rebuilt(), ['rebuild demo-1', 'rebuild demo-2']);
+});
+
 async function assertOnlyReports({ world, rebuilt }, expected = []) {
   await pass(world, 20);
   assert.deepEqual(rebuilt(), expected);
