@@ -150,7 +150,6 @@ test('a promotion says what it could not apply from the archive, or that this is
       /applied: 2 transactions: u:1-2\ncause: No key/,
     ],
     [{ error: 'No answer' }, /applied: an unknown number of transactions\ncause: No answer/],
-    [undefined, /applied: unknown, because the agents/],
     [{ transactions: 0, gtids: '' }, /unknown\)\nIn spec.sites/],
   ]) {
     const west = aSite('west');

@@ -108,12 +108,13 @@ async function* routes({ read, load, has }) {
   for (const { method, path } of Object.values(endpoints)) yield `route agent ${method} ${path}`;
 }
 
-async function* metrics({ read, load }) {
+async function* metrics({ read, load, has }) {
   const { METRICS } = await load('agent/src/metrics/names.ts');
   for (const [name] of Object.values(METRICS)) yield `metric agent ${name}`;
-  const tasks = (await load('agent/src/running-features.ts')).FEATURES.flatMap(
-    (it) => it.tasks ?? [],
-  );
+  const features = 'agent/src/running-features.ts';
+  const tasks = has(features)
+    ? (await load(features)).FEATURES.flatMap((it) => it.tasks ?? [])
+    : (await load('agent/src/tasks/index.ts')).BACKGROUND_TASKS;
   for (const { name } of tasks.flatMap((task) => task.metrics ?? [])) yield `metric agent ${name}`;
   const packages = [
     ['controller', 'controller'],
