@@ -7,6 +7,7 @@ import type { CallOptions } from '@radondb/agent-client';
 import type { GtidSet } from '@radondb/api';
 import type { AgentClient, RunningDdl } from '@radondb/api/agent-protocol';
 import type { SettingLiteral } from '@radondb/api/my-cnf';
+import type { Raft } from '@radondb/raft';
 import type { Logger } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 
@@ -456,65 +457,10 @@ export interface MysqldSql {
 }
 
 /** The part of the raft node's API that the agent uses. */
-export interface RaftNode {
-  status(): RaftStatus;
-  /** Resolves to the state machine's result once the entry is applied locally. */
-  propose(
-    data: Uint8Array,
-    options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
-  ): Promise<{ readonly index: number; readonly term: number; readonly result: unknown }>;
-  /** Waits until a quorum confirms the leader, and all earlier commits are applied locally. */
-  read(options: {
-    readonly consistency: 'read-index';
-    readonly timeoutMs?: number;
-    readonly signal?: AbortSignal;
-  }): Promise<unknown>;
-  /** Resolves when the change takes effect locally. Waits for a lagging learner to catch up. */
-  changeMembership(
-    changes: readonly {
-      readonly op: 'add-voter' | 'add-learner' | 'remove';
-      readonly id: number;
-      readonly address?: string;
-      readonly context?: string;
-      /** From the `peer-refused` event. */
-      readonly disk?: { readonly incarnation: string; readonly replaces: readonly string[] };
-    }[],
-    options: { readonly timeoutMs: number; readonly signal?: AbortSignal },
-  ): Promise<void>;
-  transferLeadership(to: number, options: { readonly timeoutMs: number }): Promise<void>;
-  watch(
-    listener: (event: {
-      readonly type: string;
-      readonly id?: number;
-      readonly incarnation?: string;
-      readonly replaces?: readonly string[];
-      readonly connected?: boolean;
-    }) => void,
-  ): () => void;
-}
-
-export interface RaftStatus {
-  readonly role: string;
-  readonly term: number;
-  readonly leader: number | null;
-  readonly commitIndex: number;
-  readonly appliedIndex: number;
-  /** Raft's own members; `context` is the member's name. */
-  readonly members: readonly {
-    readonly id: number;
-    readonly context?: string;
-    readonly voter: boolean;
-    /** The index of the entry that added the member. Absent for initial members. */
-    readonly since?: number;
-  }[];
-  readonly peers: readonly {
-    readonly id: number;
-    readonly connected: boolean;
-    readonly lastActiveAgoMs: number | null;
-    readonly gone?: boolean;
-  }[];
-  readonly fsync: { readonly p50Ms: number; readonly p99Ms: number; readonly count: number };
-}
+export type RaftNode = Pick<
+  Raft,
+  'status' | 'propose' | 'read' | 'changeMembership' | 'transferLeadership' | 'watch'
+>;
 
 /** The other members' endpoints, called by member name. */
 export type Peers = AgentClient<'member', string, [options?: CallOptions]>;

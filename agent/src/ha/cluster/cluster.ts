@@ -57,11 +57,8 @@ export class Cluster {
 
   /** For `Raft.open`: synchronous, in order, the same on every member. */
   readonly stateMachine = {
-    apply: (entry: {
-      readonly index: number;
-      readonly term: number;
-      readonly data: Uint8Array;
-    }): EntryResult => this.#apply(decodeEntry(entry.data)),
+    apply: (entry: { readonly data: Uint8Array }): EntryResult =>
+      this.#apply(decodeEntry(entry.data)),
     snapshot: (): Uint8Array => encodeState(this.#state),
     restore: (data: Uint8Array): void => this.#become(decodeState(data)),
   };

@@ -4,6 +4,7 @@
  */
 
 import { formatGtidSet } from '@radondb/api';
+import type { RaftStatus } from '@radondb/raft';
 import { aborted, assertNever } from '@radondb/runtime';
 import { choosePrimary } from '../core/choose.ts';
 import {
@@ -23,7 +24,6 @@ import { Isolation } from '../core/isolation.ts';
 import type { SiteIdentity } from '../core/site.ts';
 import { PAUSES_WINDOW_MS } from '../core/stalled-primary.ts';
 import { isPromotionProgressing } from '../core/time-to-open.ts';
-import type { RaftStatus } from '../ports.ts';
 import { type ClusterStop, clusterStopOf } from './cluster-stop.ts';
 import type { EventLoopMonitor } from './event-loop.ts';
 import type { HealthTable } from './health-table.ts';

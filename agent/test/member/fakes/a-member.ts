@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
+import type { RaftStatus } from '@radondb/raft';
 import type { Clock, Logger } from '@radondb/runtime';
 import { Disconnections } from '../../../../lib/proxy/src/disconnections.ts';
 import { waiting } from '../../../../test/support/wait.ts';
@@ -17,7 +18,7 @@ import type { MemberContext } from '../../../src/ha/member/context.ts';
 import { createContext } from '../../../src/ha/member/create-context.ts';
 import { Member } from '../../../src/ha/member/member.ts';
 import { describeHealth } from '../../../src/ha/member/report/describe.ts';
-import type { Peers, RaftNode, RaftStatus } from '../../../src/ha/ports.ts';
+import type { Peers, RaftNode } from '../../../src/ha/ports.ts';
 import { elect, found, gtids, open, revoke, uuid } from '../../core/builders.ts';
 import { FakeServer } from './fake-server.ts';
 

@@ -70,14 +70,13 @@ export class Membership {
     context.cluster.subscribe(() => this.#bell.ring());
     raft.watch((event) => {
       if (event.type === 'membership') this.#membersChanged();
-      if (event.id === undefined) return;
       if (event.type === 'peer-refused') {
-        const { incarnation = '', replaces = [] } = event;
+        const { incarnation, replaces } = event;
         // For a non-member, raft accepts the first disk that connects, which may be the old one.
         if (this.#isInRaft(event.id)) this.#refused.set(event.id, { incarnation, replaces });
         this.#bell.ring();
         // The refusal is reported only once, so a disconnect of the old pod must not clear it.
-      } else if (event.type === 'peer' && event.connected === true) this.#refused.delete(event.id);
+      } else if (event.type === 'peer' && event.connected) this.#refused.delete(event.id);
     });
   }
 

@@ -9,6 +9,7 @@ import {
 } from '@radondb/api';
 import { CAPABILITIES, type RebuildReport } from '@radondb/api/agent-protocol';
 import { withWholeOutages } from '@radondb/api/status';
+import type { RaftStatus } from '@radondb/raft';
 import {
   type ClusterState,
   currentPrimaryTerm,
@@ -19,7 +20,7 @@ import {
 import { isStandby } from '../../core/site.ts';
 import { isAmnesiac } from '../../disk/member-file.ts';
 import { lostXaOf, type UnsoundKind, unsoundKindOf } from '../../disk/unsound.ts';
-import type { MysqlObservation, RaftStatus } from '../../ports.ts';
+import type { MysqlObservation } from '../../ports.ts';
 import type { Needs } from '../context.ts';
 import { electionPriority, whyNoCandidate } from '../election/promise.ts';
 import { liveEpoch } from '../epoch-mark.ts';
