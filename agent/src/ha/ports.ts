@@ -7,6 +7,7 @@ import type { CallOptions } from '@radondb/agent-client';
 import type { GtidSet } from '@radondb/api';
 import type { AgentClient, RunningDdl } from '@radondb/api/agent-protocol';
 import type { SettingLiteral } from '@radondb/api/my-cnf';
+import type { WriteSession } from '@radondb/mysql/accounts';
 import type { Raft } from '@radondb/raft';
 import type { Logger } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
@@ -193,18 +194,11 @@ export interface ControlledMysqld {
    * Copies the binlogs and relay logs that contain GTIDs of `content` to an evidence directory, and
    * returns its path. mysqld must be down. An aborted call leaves no files behind.
    */
-  saveEvidence(evidence: {
-    /** The transactions are known to be void, so the copy may be pruned. */
-    readonly unacknowledged?: boolean;
-    readonly content: GtidSet;
-    readonly reason: string;
-    readonly epoch: number;
-    readonly signal: AbortSignal;
-  }): Promise<string>;
+  saveEvidence(evidence: EvidenceRequest): Promise<string>;
   /** Like `saveEvidence`, for relay logs only. mysqld may run if its receiver is stopped. */
-  saveRelayLog(evidence: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string>;
+  saveRelayLog(evidence: EvidenceRequest): Promise<string>;
   /** Like `saveEvidence`, for binlogs only. mysqld may run if nothing writes to it. */
-  saveBinlogs(evidence: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string>;
+  saveBinlogs(evidence: EvidenceRequest): Promise<string>;
   /** Whether the binlog proves that none of these transactions changed data. The server may be up. */
   areNoOps(gtids: GtidSet, options?: { readonly acceptsEmpty: boolean }): Promise<boolean>;
   /** Assigns a new server_uuid (I11). mysqld must be down. */
@@ -215,11 +209,7 @@ export interface ControlledMysqld {
    * before mysqld starts, and again after a crash. The next start verifies the rollback. If that
    * rejects with REWIND_FAILED, the member must be cloned.
    */
-  rewind(request: {
-    readonly beyond: (content: GtidSet) => GtidSet;
-    readonly epoch: number;
-    readonly reason: string;
-  }): Promise<RewindOutcome>;
+  rewind(request: RewindRequest): Promise<RewindOutcome>;
   readonly sql: MysqldSql;
   /** Called before a start, a stop or the relay log gate kills mysqld because it has failed. */
   onKill(listener: (reason: AdapterKillReason) => void): void;
@@ -262,6 +252,21 @@ export interface RecoveryFindings {
   onLoss(gone: GtidSet): Promise<void>;
   /** The rows may not match the GTIDs. `suspects` are the XA transactions that can be missing. */
   onUnsound(why: string, suspects: GtidSet): Promise<void>;
+}
+
+export interface EvidenceRequest {
+  /** The transactions are known to be void, so the copy may be pruned. */
+  readonly unacknowledged?: boolean;
+  readonly content: GtidSet;
+  readonly reason: string;
+  readonly epoch: number;
+  readonly signal: AbortSignal;
+}
+
+export interface RewindRequest {
+  readonly beyond: (content: GtidSet) => GtidSet;
+  readonly epoch: number;
+  readonly reason: string;
 }
 
 export type RewindOutcome =
@@ -431,11 +436,7 @@ export interface MysqldSql {
   /** Accounts whose privileges bypass fencing (fact 6). */
   accountsThatBypassFence(): Promise<readonly string[]>;
   /** Updates the application's account if it differs, and logs the locks of an in-place restore. */
-  ensureApplicationAccount(account: {
-    readonly user: string;
-    readonly password: string;
-    readonly database: string | null;
-  }): Promise<void>;
+  ensureApplicationAccount(account: AgentCredentials['application']): Promise<void>;
   /** One read-only statement. When the signal aborts, its connection is closed. */
   rows(
     what: string,
@@ -448,10 +449,7 @@ export interface MysqldSql {
    */
   write<T>(
     options: { readonly what: string; readonly deadlineMs: number; readonly signal: AbortSignal },
-    work: (session: {
-      rows(sql: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
-      execute(sql: string): Promise<unknown>;
-    }) => Promise<T>,
+    work: (session: WriteSession) => Promise<T>,
   ): Promise<T>;
   close(): Promise<void>;
 }

@@ -15,7 +15,7 @@ import type { Clock, Logger, Task } from '@radondb/runtime';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import type { MemberView } from '../ha/member-view.ts';
-import type { Peers } from '../ha/ports.ts';
+import type { MysqldSql, Peers } from '../ha/ports.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */
 export interface BackgroundTask extends Pick<Task, 'name' | 'runsOn'> {
@@ -48,9 +48,7 @@ export interface TaskContext {
   /** Settings that change without a restart are current each time that they are read. */
   readonly config: AgentConfig;
   readonly credentials: Pick<AgentCredentials, 'agent' | 'application' | 'replication'>;
-  readonly server: {
-    ensureApplicationAccount(account: AgentCredentials['application']): Promise<void>;
-  };
+  readonly server: Pick<MysqldSql, 'ensureApplicationAccount'>;
   readonly disconnections: Pick<Disconnections, 'record'>;
   readonly clock: Clock;
   readonly log: Logger;

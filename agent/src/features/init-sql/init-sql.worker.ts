@@ -2,16 +2,13 @@
 import { Sessions } from '@radondb/mysql/client';
 import { quoteName } from '@radondb/mysql/sql';
 import type { WorkerMain } from '@radondb/runtime/worker';
+import type { AgentCredentials } from '../../config/agent-config.ts';
 import { runScript } from './run-script.ts';
 
 export interface InitSqlInput {
   readonly host: string;
   readonly port: number;
-  readonly account: {
-    readonly user: string;
-    readonly password: string;
-    readonly database: string | null;
-  };
+  readonly account: AgentCredentials['application'];
   readonly file: Uint8Array;
   readonly hidesErrors: boolean;
 }

@@ -5,6 +5,7 @@
 
 import type { HotTable, HotTablesAnswer } from '@radondb/api/agent-protocol';
 import { isNotOperatorSql } from '@radondb/api/v1';
+import type { WriteSession } from '@radondb/mysql/accounts';
 import { isUserSchema } from '@radondb/mysql/sql';
 import type { Clock } from '@radondb/runtime';
 import { timeoutSignal } from '@radondb/runtime';
@@ -15,8 +16,6 @@ import { type CachedTable, hotTablesOf, surveyPauseMs } from './core/warming.ts'
 export const SURVEY_MS = 20_000;
 const MAX_TABLES = 5_000;
 const MIN_PAGES = 4;
-
-type Reader = Parameters<Parameters<MysqldSql['write']>[1]>[0];
 
 /**
  * Nothing goes to the slow or the general log. Without a snapshot, a scan neither holds up purge
@@ -62,7 +61,7 @@ export interface PoolReading {
   readonly oldBlocksMs: number;
 }
 
-export async function readPool(session: Reader): Promise<PoolReading> {
+export async function readPool(session: WriteSession): Promise<PoolReading> {
   const [row = {}] = await session.rows(POOL);
   return {
     pages: Number(row['pages']),
@@ -73,12 +72,12 @@ export async function readPool(session: Reader): Promise<PoolReading> {
   };
 }
 
-export async function hasReader(session: Reader): Promise<boolean> {
+export async function hasReader(session: WriteSession): Promise<boolean> {
   return (await session.rows(READER)).length > 0;
 }
 
 /** The cached pages of each index, by the name of the tablespace. */
-async function readCached(session: Reader, limit: number): Promise<Map<string, number[]>> {
+async function readCached(session: WriteSession, limit: number): Promise<Map<string, number[]>> {
   const rows = await session.rows(`${CACHED} LIMIT ${limit}`);
   const byId = new Map(rows.map((row) => [Number(row['id']), row['cached'] as number[]]));
   const names = await session.rows(
@@ -88,7 +87,7 @@ async function readCached(session: Reader, limit: number): Promise<Map<string, n
   return new Map(names.map(({ id, name }) => [String(name), byId.get(Number(id)) ?? []]));
 }
 
-async function readPartitions(session: Reader): Promise<Map<string, number[]>> {
+async function readPartitions(session: WriteSession): Promise<Map<string, number[]>> {
   const files = await session.rows(PARTITION_FILES);
   const pagesOf = new Map(files.map(({ file, pages }) => [file, Number(pages)]));
   const partitions = files.length === 0 ? [] : await session.rows(PARTITIONS);
@@ -96,13 +95,13 @@ async function readPartitions(session: Reader): Promise<Map<string, number[]>> {
   return new Map(used.map(({ name, file }) => [String(name), [pagesOf.get(file) ?? 0]]));
 }
 
-export async function readLocalPages(session: Reader): Promise<Map<string, number>> {
+export async function readLocalPages(session: WriteSession): Promise<Map<string, number>> {
   const cached = await readCached(session, 2 * MAX_TABLES);
   return new Map([...cached].map(([name, pages]) => [name, pages.reduce((a, b) => a + b, 0)]));
 }
 
 /** The results are joined here, so that each query is one pass whatever the optimizer estimates. */
-export async function readHotTables(session: Reader): Promise<readonly HotTable[]> {
+export async function readHotTables(session: WriteSession): Promise<readonly HotTable[]> {
   await session.execute(WARMING_SESSION);
   const partitions = await readPartitions(session);
   const spaces = [...(await readCached(session, MAX_TABLES)), ...partitions];

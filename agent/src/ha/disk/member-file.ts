@@ -150,11 +150,9 @@ export class MemberFile {
   }
 }
 
-function firstRecord(identity: {
-  clusterId: string;
-  member: string;
-  bootId: string;
-}): MemberRecord {
+function firstRecord(
+  identity: Pick<MemberRecord, 'clusterId' | 'member' | 'bootId'>,
+): MemberRecord {
   return {
     formatVersion: 1,
     clusterId: identity.clusterId,

@@ -9,14 +9,17 @@ import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts
 import { outgoingAddress } from '../../config/local-address.ts';
 import type {
   AdapterKillReason,
+  CloneOptions,
   ControlledMysqld,
   DiskContent,
+  EvidenceRequest,
   Loader,
   MysqldServer,
   MysqldSql,
   RecoveryFindings,
   ReplicationSource,
   RewindOutcome,
+  RewindRequest,
   StartHooks,
 } from '../ports.ts';
 import { linkUser } from '../site-ports.ts';
@@ -354,10 +357,7 @@ class MysqldServerAdapter implements ControlledMysqld {
     });
   }
 
-  async clone(
-    donor: ReplicationSource,
-    options: Parameters<MysqldServer['clone']>[1],
-  ): Promise<string | null> {
+  async clone(donor: ReplicationSource, options: CloneOptions): Promise<string | null> {
     return await this.#incoming.take(async () => {
       options.signal.throwIfAborted();
       await this.hasData();
@@ -414,21 +414,18 @@ class MysqldServerAdapter implements ControlledMysqld {
     for (const folder of await previousFolders(this.#layout)) await removeDurably(folder);
   }
 
-  async saveEvidence({
-    signal,
-    ...evidence
-  }: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string> {
+  async saveEvidence({ signal, ...evidence }: EvidenceRequest): Promise<string> {
     return await this.#whileDown(
       'save evidence',
       async () => await saveEvidence(this.#layout, evidence, signal),
     );
   }
 
-  async saveRelayLog(request: Parameters<MysqldServer['saveRelayLog']>[0]): Promise<string> {
+  async saveRelayLog(request: EvidenceRequest): Promise<string> {
     return await saveEvidence(this.#layout, { ...request, only: 'relay-log' }, request.signal);
   }
 
-  async saveBinlogs(request: Parameters<MysqldServer['saveBinlogs']>[0]): Promise<string> {
+  async saveBinlogs(request: EvidenceRequest): Promise<string> {
     return await saveEvidence(this.#layout, { ...request, only: 'binlog' }, request.signal);
   }
 
@@ -444,11 +441,7 @@ class MysqldServerAdapter implements ControlledMysqld {
     );
   }
 
-  async rewind(request: {
-    readonly beyond: (content: GtidSet) => GtidSet;
-    readonly epoch: number;
-    readonly reason: string;
-  }): Promise<RewindOutcome> {
+  async rewind(request: RewindRequest): Promise<RewindOutcome> {
     return await this.#whileDown(
       'rewind',
       async () => await rewindBinlog(this.#layout, this.#marker, request),

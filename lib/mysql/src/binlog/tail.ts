@@ -6,15 +6,8 @@ import type { BinlogTransaction } from './transactions.ts';
  * Summarizes the last binlog file, to decide whether a rewind can truncate it. A void transaction
  * is one that is not part of the cluster's history. See docs/design/rewind.md.
  */
-export interface BinlogTailSummary {
-  readonly file: string;
-  readonly size: number;
-  /** Whether mysqld died with the file open. Only then does crash recovery read it. */
-  readonly inUse: boolean;
-  readonly ended: boolean;
-  readonly anonymous: number;
-  /** The file's Previous_gtids, or null if it has none. */
-  readonly previous: GtidSet | null;
+export interface BinlogTailSummary
+  extends Pick<LogFileScan, 'file' | 'size' | 'inUse' | 'ended' | 'anonymous' | 'previous'> {
   /** The complete transactions that are not void. */
   readonly kept: GtidSet;
   /** The complete transactions that are void. */

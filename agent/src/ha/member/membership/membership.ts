@@ -10,8 +10,7 @@ import type { MemberReport } from '@radondb/api';
 import { assertNever, Bell, timeoutSignal } from '@radondb/runtime';
 import { peerNamed } from '../../cluster/peers-of.ts';
 import {
-  type MemberAddress,
-  type Reader,
+  type ClusterState,
   readersOf,
   type SettingsEntry,
   wantedVoters,
@@ -347,11 +346,7 @@ function observedMember(report: MemberReport, epoch: number): ObservedMember {
 
 /** Whether the request matches the settings that the cluster log already has. */
 export function isSameMembership(
-  settings: {
-    readonly wanted: readonly string[];
-    readonly readers: readonly Reader[];
-    readonly directory: readonly MemberAddress[];
-  },
+  settings: NonNullable<ClusterState['settings']>,
   asked: Pick<SettingsEntry, 'members' | 'readers'>,
 ): boolean {
   const { members, readers = [] } = asked;

@@ -1,7 +1,7 @@
 /** Requests a rebuild, for the user or because of inconsistent data, if I13 allows it. */
 
 import type { RebuildRequest } from '@radondb/api/agent-protocol';
-import { currentPrimaryTerm } from '../../core/cluster-log.ts';
+import { currentPrimaryTerm, type PrimaryTerm } from '../../core/cluster-log.ts';
 import type { MemberContext, Needs } from '../context.ts';
 import { whyCannotClone } from '../series.ts';
 import { SupersededError } from '../superseded-error.ts';
@@ -56,14 +56,11 @@ async function requireReplaceable(context: MemberContext, signal: AbortSignal): 
     throw new SupersededError('the primary has changed: try again');
 }
 
-function requireDonor({ cluster, config }: Needs<'cluster' | 'config'>): {
-  readonly epoch: number;
-  readonly primary: string;
-} {
+function requireDonor({ cluster, config }: Needs<'cluster' | 'config'>): PrimaryTerm {
   const current = currentPrimaryTerm(cluster.state);
   if (!cluster.caughtUp || cluster.state.phase !== 'open' || current === null)
     throw new SupersededError('no primary is available to clone from');
   if (current.primary === config.member)
     throw new SupersededError(`${config.member} is the primary: switch over first`);
-  return { epoch: current.epoch, primary: current.primary };
+  return current;
 }

@@ -1,6 +1,6 @@
 /** The account that backup Jobs clone with. It can neither replicate nor acknowledge. */
 import { createHash } from 'node:crypto';
-import { derivedAccount, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
+import { derivedAccount, NO_PASSWORD_POLICY, type WriteSession } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
 
 const USER = 'radondb_backup';
@@ -18,10 +18,7 @@ export function backupAccount(secret: string): Record<'user' | 'password' | 'fin
  * @param secret known to all members, so that they derive the same password
  */
 export async function ensureBackupAccount(
-  session: {
-    rows(sql: string): Promise<readonly unknown[]>;
-    execute(sql: string): Promise<unknown>;
-  },
+  session: WriteSession,
   secret: string,
 ): Promise<{ user: string; password: string }> {
   const { password, fingerprint } = backupAccount(secret);

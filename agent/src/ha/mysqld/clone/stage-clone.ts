@@ -1,4 +1,4 @@
-import type { ClonedData, MysqldServer, ReplicationSource } from '../../ports.ts';
+import type { ClonedData, CloneOptions, ReplicationSource } from '../../ports.ts';
 import type { StartGuard } from '../process/start-guard.ts';
 import { isolated } from '../process/temporary-server.ts';
 import { fetchClone, removeUnfinished } from './clone.ts';
@@ -11,7 +11,7 @@ import { seedFromBackup, seedFromSnapshot } from './seed.ts';
  */
 export async function stageClone(
   donor: ReplicationSource,
-  options: Parameters<MysqldServer['clone']>[1],
+  options: CloneOptions,
   member: Omit<CloneContext, 'signal' | 'isForeign' | 'onProgress'>,
   guard: StartGuard,
 ): Promise<ClonedData> {

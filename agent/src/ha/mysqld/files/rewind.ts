@@ -29,6 +29,7 @@ import {
   writeJsonDurably,
 } from '@radondb/runtime/files';
 import { decideRewind, type RewindDecision, type RewindFacts } from '../../core/rewind.ts';
+import type { RewindRequest } from '../../ports.ts';
 import { type MysqldLayout, REWIND_FILE } from '../layout.ts';
 import { readBase } from './disk-content.ts';
 import { saveTail } from './evidence.ts';
@@ -119,10 +120,7 @@ export type RewindStage = 'evidence' | 'intent' | 'uuid' | 'truncated' | 'cut';
 export async function rewindBinlog(
   layout: MysqldLayout,
   marker: StartMarker,
-  request: {
-    readonly beyond: (content: GtidSet) => GtidSet;
-    readonly epoch: number;
-    readonly reason: string;
+  request: RewindRequest & {
     readonly onStage?: (stage: RewindStage) => void;
   },
 ): Promise<Exclude<RewindDecision, { kind: 'cut' }> | (Cut & { readonly evidence: string })> {

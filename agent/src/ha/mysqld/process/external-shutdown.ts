@@ -1,6 +1,7 @@
 import { access } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { codeOf } from '@radondb/runtime';
+import type { MysqlAddress } from '../../ports.ts';
 
 const ANSWER_MS = 1_000;
 
@@ -9,10 +10,7 @@ const ANSWER_MS = 1_000;
  * milliseconds (9.7.4), but exits only seconds later. The address is checked too, in case something
  * else removed the file.
  */
-export async function isClosing(
-  socket: string,
-  address: { readonly host: string; readonly port: number },
-): Promise<boolean> {
+export async function isClosing(socket: string, address: MysqlAddress): Promise<boolean> {
   try {
     await access(socket);
     return false;
@@ -21,13 +19,7 @@ export async function isClosing(
   }
 }
 
-async function refuses({
-  host,
-  port,
-}: {
-  readonly host: string;
-  readonly port: number;
-}): Promise<boolean> {
+async function refuses({ host, port }: MysqlAddress): Promise<boolean> {
   return await new Promise((resolve) => {
     const connection = connect({ host, port });
     const settle = (isRefused: boolean): void => {

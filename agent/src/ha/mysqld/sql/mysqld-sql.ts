@@ -389,9 +389,7 @@ export class MysqldSqlAdapter implements MysqldSql {
     return await this.#fence.areCommitsStalled();
   }
 
-  async longTransactions(
-    olderThanSeconds: number,
-  ): Promise<readonly { id: number; ageSeconds: number; what: string }[]> {
+  async longTransactions(olderThanSeconds: number): ReturnType<MysqldSql['longTransactions']> {
     const user = this.#replicationUser;
     const members = [user, linkUser({ user }), ...replicaAccounts(user)];
     const query = longTransactionsQuery(olderThanSeconds, this.#ownUsers, members);

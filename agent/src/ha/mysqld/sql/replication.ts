@@ -310,13 +310,7 @@ export class Replication {
   async #restartReceiver(
     session: Session,
     source: DialedSource,
-    change: {
-      readonly acknowledge: boolean;
-      readonly signal?: AbortSignal;
-      readonly onDrop?: OnDrop;
-      readonly before: ChannelState;
-      readonly sameSource: boolean;
-    },
+    change: FollowOptions & { readonly before: ChannelState; readonly sameSource: boolean },
   ): Promise<void> {
     const { acknowledge, before, sameSource, onDrop } = change;
     // Changing the source with both threads stopped drops the relay log (I5, fact 3). A former

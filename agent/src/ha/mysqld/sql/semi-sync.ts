@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { only, type Session } from '@radondb/mysql/client';
 import type { RowDataPacket } from 'mysql2/promise';
+import type { MysqldSql } from '../../ports.ts';
 import { UnsafeServerError } from '../errors.ts';
 import { isOn, text } from './observe.ts';
 import type { PatientSessions } from './patient-sessions.ts';
@@ -82,10 +83,7 @@ export class SemiSync {
     });
   }
 
-  async waits(): Promise<{
-    readonly sourceActive: boolean;
-    readonly unacknowledgedCommits: number;
-  }> {
+  async waits(): ReturnType<MysqldSql['waits']> {
     return await this.#use('read the semi-sync status', async (session) => {
       const rows = await session.rows(
         `SELECT VARIABLE_NAME AS name, VARIABLE_VALUE AS value FROM performance_schema.global_status
