@@ -78,7 +78,7 @@ import { TlsReloader } from './ha/settings/tls-reloader.ts';
 import { Link } from './ha/sites/link.ts';
 import { createAgentApi } from './http/agent-api.ts';
 import { listenHttp, listenHttps } from './http/listen.ts';
-import { type AgentMetrics, createAgentMetrics } from './metrics/agent-metrics.ts';
+import { AgentMetrics } from './metrics/agent-metrics.ts';
 import { RunningFeatures } from './running-features.ts';
 import { TaskHost } from './tasks/task-host.ts';
 
@@ -191,7 +191,7 @@ export class Agent {
     const view = viewOf(context, () => this.#isStopping);
     this.#link = new Link({ ...parts, view, host: this.#site });
     if (config.link !== undefined) this.#site.attach(this.#link);
-    const metrics = createAgentMetrics();
+    const metrics = new AgentMetrics();
     const mysqld = { ...config.listen.admin, ...credentials.agent };
     this.#supervisor = new Supervisor({ log, role: () => view.role() });
     this.#features = new RunningFeatures({

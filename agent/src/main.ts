@@ -21,7 +21,7 @@ import { VolumeStamps } from './ha/disk/volume-stamps.ts';
 import { dropOutdatedRaftLog } from './ha/member/volume/rejoin.ts';
 import { historyOf } from './ha/mysqld/files/pre-recovery-disk.ts';
 import { InstalledSeries } from './ha/mysqld/installed-series.ts';
-import { createMysqldServer } from './ha/mysqld/mysqld-server.ts';
+import { MysqldServerAdapter } from './ha/mysqld/mysqld-server.ts';
 import { openSettings } from './ha/settings/open-settings.ts';
 import { withSettings } from './ha/settings/settings.ts';
 import { START_HOOKS } from './running-features.ts';
@@ -67,7 +67,9 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const series = new InstalledSeries(settings.config, pod?.cluster.mysql.version);
   const knowsSeries = series.refresh();
   // This instance only reads mysqld's files, before the cluster log is open.
-  const stopped = createMysqldServer(settings.config, credentials, log, { hooks: START_HOOKS });
+  const stopped = new MysqldServerAdapter(settings.config, credentials, log, {
+    hooks: START_HOOKS,
+  });
   // Lock before member.json is replaced, because a force-deleted pod may still be writing to it.
   const own = join(directory, 'agent');
   await mkdir(own, { recursive: true });
@@ -101,7 +103,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
     lookup: book.lookup,
     onTick: () => loop.sample(),
   });
-  const server = createMysqldServer(config, credentials, log, {
+  const server = new MysqldServerAdapter(config, credentials, log, {
     hooks: START_HOOKS,
     guard: liveSettings?.guard,
   });

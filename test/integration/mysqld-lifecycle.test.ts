@@ -10,7 +10,7 @@ import { MysqldStateError } from '../../agent/src/ha/mysqld/errors.ts';
 import { RelayWriteback } from '../../agent/src/ha/mysqld/files/relay-writeback.ts';
 import { StartMarker } from '../../agent/src/ha/mysqld/files/start-marker.ts';
 import { BASE_FILE, mysqldLayout } from '../../agent/src/ha/mysqld/layout.ts';
-import { createMysqldServer } from '../../agent/src/ha/mysqld/mysqld-server.ts';
+import { MysqldServerAdapter } from '../../agent/src/ha/mysqld/mysqld-server.ts';
 import { START_HOOKS as hooks } from '../../agent/src/running-features.ts';
 import { DISCONNECTED } from '../support/mysql/disconnected.ts';
 import {
@@ -90,7 +90,10 @@ describe('the life of a mysqld', { skip }, () => {
       await Promise.reject(Object.assign(new Error('i/o error'), { code: 'EIO' }));
     });
     const log = { debug() {}, info() {}, warn() {}, error() {} };
-    const again = createMysqldServer(config, sandbox.credentials, log, { hooks, writeback: disk });
+    const again = new MysqldServerAdapter(config, sandbox.credentials, log, {
+      hooks,
+      writeback: disk,
+    });
     try {
       await again.start(NEVER);
       await writeFile(path.join(data, 'relay-log.000001'), Buffer.alloc(2 ** 20));

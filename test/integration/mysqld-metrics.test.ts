@@ -10,7 +10,7 @@ import {
   type ExporterAccount,
   writeExporterOptions,
 } from '../../agent/src/config/exporter-account.ts';
-import { createMysqldServer } from '../../agent/src/ha/mysqld/mysqld-server.ts';
+import { MysqldServerAdapter } from '../../agent/src/ha/mysqld/mysqld-server.ts';
 import type { ControlledMysqld } from '../../agent/src/ha/ports.ts';
 import { ServerMetrics } from '../../agent/src/metrics/server-metrics.ts';
 import { START_HOOKS as hooks } from '../../agent/src/running-features.ts';
@@ -62,7 +62,7 @@ describe('the metrics of mysqld', { skip }, () => {
     member = await sandbox.member('demo-0');
     const { credentials, directory } = sandbox;
     account = exporterAccount(credentials.agent.password);
-    server = createMysqldServer(member.config, { ...credentials, exporter: account }, log, {
+    server = new MysqldServerAdapter(member.config, { ...credentials, exporter: account }, log, {
       hooks,
     });
     await server.initialise(NEVER);

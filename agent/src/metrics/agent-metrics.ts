@@ -35,25 +35,14 @@ export interface AgentMetricsExtra {
   readonly proxies?: { readonly primary: ProxyCounters; readonly replicas: ProxyCounters };
 }
 
-export interface AgentMetrics {
-  /** Copies the current values. Call it for each scrape, before `text`. */
-  update(report: MemberReport, extra?: AgentMetricsExtra): void;
-  /** The exposition in Prometheus' text format. */
-  text(): Promise<string>;
-  readonly registry: Registry;
-}
-
-export function createAgentMetrics(): AgentMetrics {
-  return new ReportedMetrics();
-}
-
-class ReportedMetrics implements AgentMetrics {
+export class AgentMetrics {
   readonly registry = new Registry();
   readonly #gauges = new Map<MetricKey, Gauge>();
   readonly #counters = new Map<MetricKey, Counter>();
   /** The epoch of the last failover or switchover that has been counted. */
   #countedEpoch: number | null = null;
 
+  /** Copies the current values. Call it for each scrape, before `text`. */
   update(report: MemberReport, extra: AgentMetricsExtra = {}): void {
     const { log, raft, commitLatencyMs, syncLatencyMs } = report;
     this.#gauge('epoch', log.epoch);
@@ -81,6 +70,7 @@ class ReportedMetrics implements AgentMetrics {
     this.#extra(extra);
   }
 
+  /** The exposition in Prometheus' text format. */
   text(): Promise<string> {
     return this.registry.metrics();
   }
@@ -210,22 +200,16 @@ class ReportedMetrics implements AgentMetrics {
   }
 
   #gaugeOf(key: MetricKey, labelNames: string[]): Gauge {
-    let gauge = this.#gauges.get(key);
-    if (gauge === undefined) {
+    return this.#gauges.getOrInsertComputed(key, () => {
       const [name, help] = METRICS[key];
-      gauge = new Gauge({ name, help, labelNames, registers: [this.registry] });
-      this.#gauges.set(key, gauge);
-    }
-    return gauge;
+      return new Gauge({ name, help, labelNames, registers: [this.registry] });
+    });
   }
 
   #counterOf(key: MetricKey, labelNames: string[]): Counter {
-    let counter = this.#counters.get(key);
-    if (counter === undefined) {
+    return this.#counters.getOrInsertComputed(key, () => {
       const [name, help] = METRICS[key];
-      counter = new Counter({ name, help, labelNames, registers: [this.registry] });
-      this.#counters.set(key, counter);
-    }
-    return counter;
+      return new Counter({ name, help, labelNames, registers: [this.registry] });
+    });
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverRecord, MysqlReport } from '@radondb/api';
-import { createAgentMetrics } from '../../src/metrics/agent-metrics.ts';
+import { AgentMetrics } from '../../src/metrics/agent-metrics.ts';
 import { METRICS, SERVER_METRICS } from '../../src/metrics/names.ts';
 import { aReport } from '../http/a-member.ts';
 
@@ -67,7 +67,7 @@ const extra = {
 };
 
 test('a report is exported in base units', async () => {
-  const metrics = createAgentMetrics();
+  const metrics = new AgentMetrics();
   metrics.update(aReport({ mysql, role: 'replica' }), extra);
   const series = parse(await metrics.text());
   const expected: Record<string, number> = {
@@ -97,7 +97,7 @@ test('a report is exported in base units', async () => {
 });
 
 test('every name that is documented is exported, and no other', async () => {
-  const metrics = createAgentMetrics();
+  const metrics = new AgentMetrics();
   const findings = [{ type: 'Errant', status: 'True', reason: 'Void', message: '' }] as const;
   const failovers = [aFailover({})];
   const tasks = [{ name: 'example', failures: 0, error: null }];
@@ -118,7 +118,7 @@ test('every name that is documented is exported, and no other', async () => {
 });
 
 test('each scrape copies the totals instead of adding them', async () => {
-  const metrics = createAgentMetrics();
+  const metrics = new AgentMetrics();
   for (let i = 0; i < 3; i++) metrics.update(aReport({ mysql }), extra);
   const series = parse(await metrics.text());
   assert.equal(series.get('radondb_proxy_accepted_total{proxy="primary"}'), 10);
@@ -126,7 +126,7 @@ test('each scrape copies the totals instead of adding them', async () => {
 });
 
 test('unknown values are absent, not zero', async () => {
-  const metrics = createAgentMetrics();
+  const metrics = new AgentMetrics();
   metrics.update(aReport({ mysql }), extra);
   metrics.update(aReport({ mysql: null }), { leaseRemainingMs: null });
   const series = parse(await metrics.text());
@@ -137,7 +137,7 @@ test('unknown values are absent, not zero', async () => {
 });
 
 test('each failover counts once, by kind, except those before the agent started', async () => {
-  const metrics = createAgentMetrics();
+  const metrics = new AgentMetrics();
   const before = aFailover({ epoch: 1, kind: 'bootstrap', openedAtMs: 500 });
   const first = aFailover({ epoch: 2 });
   const underWay = aFailover({ epoch: 3, kind: 'switchover', openedAtMs: null });
@@ -157,7 +157,7 @@ test('each failover counts once, by kind, except those before the agent started'
 });
 
 test('a condition that is gone is no longer exported', async () => {
-  const metrics = createAgentMetrics();
+  const metrics = new AgentMetrics();
   const finding = { type: 'Errant', status: 'True', reason: 'Void', message: 'm' } as const;
   metrics.update(aReport({ findings: [finding] }));
   const name = 'radondb_finding{type="Errant",reason="Void"}';

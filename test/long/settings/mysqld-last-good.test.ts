@@ -4,7 +4,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { USER_SECTION } from '@radondb/api';
-import { createMysqldServer } from '../../../agent/src/ha/mysqld/mysqld-server.ts';
+import { MysqldServerAdapter } from '../../../agent/src/ha/mysqld/mysqld-server.ts';
 import { validateConfig } from '../../../agent/src/ha/mysqld/process/validate-config.ts';
 import { CheckedConfig } from '../../../agent/src/ha/settings/checked-config.ts';
 import { readLastGood, saveLastGood } from '../../../agent/src/ha/settings/last-good.ts';
@@ -51,7 +51,10 @@ describe('the last good settings', { skip: real.reason ?? false }, () => {
       validate: () => validateConfig(config),
       log,
     });
-    const server = createMysqldServer(config, sandbox.credentials, log, { hooks, guard: checked });
+    const server = new MysqldServerAdapter(config, sandbox.credentials, log, {
+      hooks,
+      guard: checked,
+    });
     try {
       await server.start(NEVER);
       const [{ backLog }] = await server.sql.rows('test', 'SELECT @@back_log AS backLog');

@@ -11,7 +11,7 @@ import {
   type AgentCredentials,
   HA_TIMES,
 } from '../../../agent/src/config/agent-config.ts';
-import { createMysqldServer } from '../../../agent/src/ha/mysqld/mysqld-server.ts';
+import { MysqldServerAdapter } from '../../../agent/src/ha/mysqld/mysqld-server.ts';
 import { isStoppedProcess } from '../../../agent/src/ha/mysqld/process/process-state.ts';
 import type { ControlledMysqld, ReplicationSource } from '../../../agent/src/ha/ports.ts';
 import { START_HOOKS as hooks } from '../../../agent/src/running-features.ts';
@@ -103,7 +103,7 @@ export async function openMysqldSandbox(
       tls,
     });
     const create = (): ControlledMysqld => {
-      const server = createMysqldServer(config, credentials, options.log ?? SILENT, { hooks });
+      const server = new MysqldServerAdapter(config, credentials, options.log ?? SILENT, { hooks });
       servers.push(server);
       return server;
     };

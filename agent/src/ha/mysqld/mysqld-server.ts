@@ -80,17 +80,7 @@ export interface MysqldServerOptions {
   readonly guard?: StartGuard | undefined;
 }
 
-/** Call it from the main thread: with setpriv, mysqld dies with the thread that spawned it. */
-export function createMysqldServer(
-  config: AgentConfig,
-  credentials: AgentCredentials,
-  log: Logger,
-  options: MysqldServerOptions,
-): ControlledMysqld {
-  return new MysqldServerAdapter(config, credentials, log, options);
-}
-
-class MysqldServerAdapter implements ControlledMysqld {
+export class MysqldServerAdapter implements ControlledMysqld {
   readonly #config: AgentConfig;
   readonly #credentials: AgentCredentials;
   readonly #log: Logger;
