@@ -47,7 +47,7 @@ export class TaskHost {
   }
 
   async #run(task: BackgroundTask, signal: AbortSignal): Promise<void> {
-    const { config, clock, log, view, peers, mysqld, registry } = this.#parts;
+    const { mysqld, registry, ...shared } = this.#parts;
     const sql = new Sessions(mysqld);
     const gauges = new Set<string>();
     // An aborted `sql.use` returns before its callback does, which may then still report.
@@ -66,14 +66,7 @@ export class TaskHost {
     signal.addEventListener('abort', disconnect, { once: true });
     try {
       await task.run(signal, {
-        config,
-        clock,
-        log,
-        view,
-        peers,
-        credentials: this.#parts.credentials,
-        server: this.#parts.server,
-        disconnections: this.#parts.disconnections,
+        ...shared,
         sql,
         setFindings: (findings) => {
           if (!hasEnded) this.#findings.set(task.name, findings);

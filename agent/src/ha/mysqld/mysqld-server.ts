@@ -57,6 +57,7 @@ import { ServerLog } from './process/server-log.ts';
 import { newestRelayed, reportRecovery } from './process/start-checks.ts';
 import { type StartGuard, UNGUARDED } from './process/start-guard.ts';
 import { StrictRelayLog } from './process/strict-relay-log.ts';
+import type { ServerContext } from './process/temporary-server.ts';
 import { prepareTimeZones } from './process/time-zones.ts';
 import { MysqldSqlAdapter } from './sql/mysqld-sql.ts';
 
@@ -353,14 +354,7 @@ export class MysqldServerAdapter implements ControlledMysqld {
       await this.hasData();
       this.#isCloning = true;
       try {
-        const context = {
-          config: this.#config,
-          credentials: this.#credentials,
-          layout: this.#layout,
-          log: this.#log,
-          connection: (folder: string, socket?: string) => this.#connection(folder, socket),
-        };
-        const { unsound } = await stageClone(donor, options, context, this.#guard);
+        const { unsound } = await stageClone(donor, options, this.#serverContext(), this.#guard);
         await this.#whileDown('replace the data', () => this.#swapIn());
         return unsound;
       } finally {
@@ -372,18 +366,19 @@ export class MysqldServerAdapter implements ControlledMysqld {
   async load(loader: Loader, signal: AbortSignal): Promise<void> {
     await this.#incoming.take(async () => {});
     await this.#whileDown('load', async () => {
-      await this.#guard.run(() =>
-        loadData(loader, {
-          config: this.#config,
-          credentials: this.#credentials,
-          layout: this.#layout,
-          log: this.#log,
-          signal,
-          connection: (folder) => this.#connection(folder),
-        }),
-      );
+      await this.#guard.run(() => loadData(loader, { ...this.#serverContext(), signal }));
       await this.#swapIn();
     });
+  }
+
+  #serverContext(): Omit<ServerContext, 'signal'> & { readonly log: Logger } {
+    return {
+      config: this.#config,
+      credentials: this.#credentials,
+      layout: this.#layout,
+      log: this.#log,
+      connection: (folder, socket) => this.#connection(folder, socket),
+    };
   }
 
   async #swapIn(): Promise<void> {
