@@ -1,11 +1,7 @@
 /** mysqld is not running or did not respond in time. A statement may still take effect. */
 export class MysqlUnreachableError extends Error {
+  override readonly name = 'MysqlUnreachableError';
   readonly code = 'MYSQL_UNREACHABLE';
-
-  constructor(what: string, options?: ErrorOptions) {
-    super(what, options);
-    this.name = 'MysqlUnreachableError';
-  }
 }
 
 /** mysqld answered with an error. Never holds the statement's text: that may contain a password. */
