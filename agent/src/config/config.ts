@@ -1,10 +1,9 @@
 /** The agent's startup settings, from its arguments and environment. */
 
-import { readFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { ConfigError, messageOf } from '@radondb/runtime';
 import { type AgentConfig, type AgentCredentials, HA_TIMES } from './agent-config.ts';
-import { type PodSettings, readPodSettings } from './pod-settings.ts';
+import { type PodSettings, readConfigJson, readPodSettings } from './pod-settings.ts';
 
 export interface Settings {
   readonly config: AgentConfig;
@@ -36,11 +35,11 @@ export async function readSettings(
     throw new ConfigError(
       'no configuration: give --config FILE or --cluster-config FILE, or set RADONDB_AGENT_CONFIG',
     );
-  const given = (await readJson(path)) as AgentConfig;
+  const given = (await readConfigJson(path)) as AgentConfig;
   const problems = configProblems(given);
   if (problems.length > 0) throw new ConfigError(`${path}: ${problems.join('; ')}`);
   const config: AgentConfig = { ...given, times: { ...HA_TIMES, ...given.times } };
-  const credentials = (await readJson(config.credentialsFile)) as AgentCredentials;
+  const credentials = (await readConfigJson(config.credentialsFile)) as AgentCredentials;
   const missing = (['agent', 'replication', 'application'] as const).filter(
     (k) => typeof credentials[k]?.password !== 'string',
   );
@@ -86,18 +85,4 @@ function configProblems(config: Partial<AgentConfig>): readonly string[] {
   const ids = config.peers?.map((p) => p.raftId) ?? [];
   if (new Set(ids).size !== ids.length) problems.push('two peers have the same raftId');
   return problems;
-}
-
-async function readJson(path: string): Promise<unknown> {
-  let text: string;
-  try {
-    text = await readFile(path, 'utf8');
-  } catch (cause) {
-    throw new ConfigError(`cannot read ${path}`, { cause });
-  }
-  try {
-    return JSON.parse(text);
-  } catch (cause) {
-    throw new ConfigError(`${path} is not JSON`, { cause });
-  }
 }

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterConfig, listenHostOf, parseClusterConfig } from '@radondb/api';
 import { NEXT_PASSWORD, PREVIOUS_PASSWORD } from '@radondb/api/v1';
-import { codeOf, messageOf } from '@radondb/runtime';
+import { ConfigError, codeOf, messageOf } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 import { containerLimits } from './container-limits.ts';
 import { exporterAccount } from './exporter-account.ts';
@@ -126,19 +126,20 @@ export function podIdentity(env: NodeJS.ProcessEnv): PodIdentity | null {
 }
 
 async function readClusterConfig(path: string): Promise<ClusterConfig> {
-  const text = await readText(path);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (cause) {
-    throw new Error(`${path} is not JSON`, { cause });
-  }
+  const value = await readConfigJson(path);
   try {
     return parseClusterConfig(value);
   } catch (cause) {
-    throw new Error(`${path}: ${messageOf(cause)}`, {
-      cause,
-    });
+    throw new Error(`${path}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+export async function readConfigJson(path: string): Promise<unknown> {
+  const text = await readText(path);
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw new ConfigError(`${path} is not JSON`, { cause });
   }
 }
 
@@ -189,7 +190,7 @@ async function readText(path: string): Promise<string> {
   try {
     return await readFile(path, 'utf8');
   } catch (cause) {
-    throw new Error(`cannot read ${path}`, { cause });
+    throw new ConfigError(`cannot read ${path}`, { cause });
   }
 }
 
