@@ -1,4 +1,5 @@
 /** Listeners for the agent's apps. */
+import { addAbortListener } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -10,6 +11,7 @@ import {
   type TlsSource,
 } from '@radondb/agent-client';
 import type { EventLog } from '@radondb/runtime';
+import { listen } from '@radondb/runtime/http';
 import type { MemberCheck } from './agent-api.ts';
 
 export interface ListenOptions {
@@ -63,15 +65,15 @@ export function listenHttps(app: RequestListener, options: HttpsListenOptions): 
   server.on('tlsClientError', (error: NodeJS.ErrnoException) => {
     options.log?.debug({ code: error.code }, 'TLS handshake failed');
   });
-  return listen(server, options, () => files.close());
+  return serve(server, options, () => files.close());
 }
 
 /** Listens without TLS. Use it only for data that anyone may read. */
 export function listenHttp(app: RequestListener, options: ListenOptions): Promise<Listener> {
-  return listen(createServer(app), options, () => {});
+  return serve(createServer(app), options, () => {});
 }
 
-function listen(server: Server, options: ListenOptions, atEnd: () => void): Promise<Listener> {
+async function serve(server: Server, options: ListenOptions, atEnd: () => void): Promise<Listener> {
   const { host, signal } = options;
   server.headersTimeout = 10_000;
   server.requestTimeout = 30_000;
@@ -83,31 +85,18 @@ function listen(server: Server, options: ListenOptions, atEnd: () => void): Prom
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
   });
-  return new Promise((resolve, reject) => {
+  try {
+    signal.throwIfAborted();
+    const port = await listen(server, { host, port: options.port });
     const { promise: closed, resolve: ended } = Promise.withResolvers<void>();
-    const end = (): void => {
+    addAbortListener(signal, () => {
       atEnd();
       server.close(() => ended());
       for (const socket of sockets) socket.destroy();
-    };
-    const failed = (error: Error): void => {
-      signal.removeEventListener('abort', end);
-      atEnd();
-      reject(error);
-    };
-    if (signal.aborted) {
-      failed(signal.reason instanceof Error ? signal.reason : new Error('aborted'));
-      return;
-    }
-    signal.addEventListener('abort', end, { once: true });
-    server.once('error', failed);
-    server.listen({ host, port: options.port }, () => {
-      server.removeListener('error', failed);
-      // A failed accept, such as EMFILE, affects that client and must not end the agent.
-      server.on('error', () => {});
-      const address = server.address();
-      const port = typeof address === 'object' && address ? address.port : options.port;
-      resolve({ host, port, closed });
     });
-  });
+    return { host, port, closed };
+  } catch (error) {
+    atEnd();
+    throw error;
+  }
 }
