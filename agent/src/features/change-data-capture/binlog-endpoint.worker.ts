@@ -11,7 +11,7 @@ import {
   send,
   TEMPORARY_ERRORS,
 } from '@radondb/proxy/protocol';
-import { messageOf } from '@radondb/runtime';
+import { aborted, messageOf } from '@radondb/runtime';
 import type { WorkerMain } from '@radondb/runtime/worker';
 import { AgentView } from './agent-view.ts';
 import type { DumpRequest } from './commands.ts';
@@ -50,7 +50,7 @@ export const main: WorkerMain<EndpointInput> = async (input, { signal, send: tel
   });
   await once(server.listen(input.listen), 'listening');
   agent.send({ kind: 'listening' });
-  if (!signal.aborted) await once(signal, 'abort');
+  await aborted(signal);
   for (const session of sessions)
     session.end(new Refusal(ERRORS.tryAgain, 'This member no longer serves the binlog endpoint'));
   await new Promise((resolve) => server.close(resolve));

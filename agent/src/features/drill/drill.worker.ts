@@ -1,12 +1,11 @@
 /** The program of the pod that `radondb drill` creates. */
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { DRILL_LOGIN_DIR, DRILL_PORT, type DrillCalls } from '@radondb/api';
 import { storeMounts } from '@radondb/api/backup';
-import { messageOf } from '@radondb/runtime';
+import { aborted, messageOf } from '@radondb/runtime';
 import { listen } from '@radondb/runtime/http';
 import type { WorkerMain } from '@radondb/runtime/worker';
 import { purge } from './purge.ts';
@@ -41,5 +40,5 @@ export const main: WorkerMain<never> = async (_input, { signal }) => {
     );
   });
   await listen(server, { host: env['RADONDB_LOOPBACK_HOST'] ?? '127.0.0.1', port: DRILL_PORT });
-  if (!signal.aborted) await once(signal, 'abort');
+  await aborted(signal);
 };

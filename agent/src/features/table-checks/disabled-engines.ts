@@ -1,9 +1,8 @@
 /** Reports tables whose engine is disabled. None can be created while mysqld runs. */
-import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeDisabledEngines } from '@radondb/api/status';
 import { TABLES_OF_DISABLED_ENGINES } from '@radondb/mysql/sql';
-import { nameList } from '@radondb/runtime';
+import { aborted, nameList } from '@radondb/runtime';
 import { pacer } from '../../tasks/pacer.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
 
@@ -24,6 +23,6 @@ export const disabledEngines: BackgroundTask = {
       await delay(pauseAfter(clock.monotonicMs() - beganAtMs), undefined, { signal });
     }
     setFindings([]);
-    if (!signal.aborted) await once(signal, 'abort');
+    await aborted(signal);
   },
 };

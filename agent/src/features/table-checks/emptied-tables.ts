@@ -1,7 +1,6 @@
 /** Reports tables that this member's clone left empty, until another clone replaces its data. */
-import { once } from 'node:events';
 import { escapeControls } from '@radondb/api/logs';
-import { nameList } from '@radondb/runtime';
+import { aborted, nameList } from '@radondb/runtime';
 import { readEmptiedTables } from '../../ha/mysqld/clone/emptied-tables.ts';
 import { mysqldLayout } from '../../ha/mysqld/layout.ts';
 import type { BackgroundTask } from '../../tasks/task.ts';
@@ -16,6 +15,6 @@ export const emptiedTables: BackgroundTask = {
       const message = `A clone copies only InnoDB tables, so these lost their rows on this member: ${escapeControls(nameList(tables))}.`;
       setFindings([{ type: 'TablesEmptied', status: 'True', reason: 'NonInnodbTables', message }]);
     }
-    if (!signal.aborted) await once(signal, 'abort');
+    await aborted(signal);
   },
 };

@@ -7,6 +7,7 @@
 import { lookup as askSystem } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { Turn } from '@radondb/runtime';
 import { lookupWith } from '@radondb/runtime/http';
 
 export type AskForAddress = (name: string) => Promise<string>;
@@ -39,7 +40,7 @@ export class AddressBook {
   readonly #onChange: (known: Addresses) => void;
   readonly #known = new Map<string, string>();
   readonly #asking = new Map<string, Promise<string>>();
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #turn = new Turn();
 
   constructor(options: AddressBookOptions = {}) {
     this.#ask = options.ask ?? (async (name) => (await askSystem(name)).address);
@@ -102,13 +103,6 @@ export class AddressBook {
   }
 
   async #inTurn(name: string): Promise<string> {
-    const before = this.#turn;
-    const answer = before.then(() => this.#ask(name));
-    this.#turn = answer.catch(() => {});
-    try {
-      return await answer;
-    } finally {
-      this.#asking.delete(name);
-    }
+    return await this.#turn.take(() => this.#ask(name)).finally(() => this.#asking.delete(name));
   }
 }

@@ -6,7 +6,7 @@
 import { type LoginReport, loginRefusalOf } from '@radondb/api/agent-protocol';
 import { redactMessage } from '@radondb/api/logs';
 import type { Clock, Logger } from '@radondb/runtime';
-import { tickOrThrow, timeoutSignal } from '@radondb/runtime';
+import { Turn, tickOrThrow, timeoutSignal } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { outgoingAddress } from '../../config/local-address.ts';
 import { probeAccount } from '../mysqld/accounts/probe-account.ts';
@@ -47,7 +47,7 @@ export class LoginCheck {
   readonly #parts: LoginCheckParts;
   #generation = 0;
   #report = UNCHECKED;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #turn = new Turn();
   #isCostly = false;
 
   constructor(parts: LoginCheckParts) {
@@ -84,9 +84,7 @@ export class LoginCheck {
 
   /** Logs in now, after any check that is in progress. Never rejects. */
   check(): Promise<LoginReport> {
-    const done = this.#last.then(() => this.#check());
-    this.#last = done;
-    return done;
+    return this.#turn.take(() => this.#check());
   }
 
   /** Logs in to any member with the replication account that all members have. */

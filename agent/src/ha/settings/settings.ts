@@ -20,6 +20,7 @@ import {
 } from '@radondb/api/my-cnf';
 import { settingsRejected } from '@radondb/api/status';
 import { MysqlStatementError } from '@radondb/mysql/client';
+import { Turn } from '@radondb/runtime';
 import type { AgentConfig } from '../../config/agent-config.ts';
 import type { StartGuard } from '../mysqld/process/start-guard.ts';
 import type { SettingChange } from '../ports.ts';
@@ -65,7 +66,7 @@ export class Settings {
   readonly #restart: ClusterConfig['mysql']['config'];
   #revision: string;
   #ha: Partial<HaSettings>;
-  #last: Promise<void> = Promise.resolve();
+  readonly #turn = new Turn();
 
   #compared: { readonly of: Config; readonly value: ComparedSettings } | undefined;
   #isKept = false;
@@ -150,9 +151,7 @@ export class Settings {
    * @throws SettingsRefusedError, or MysqlUnreachableError: then it is to be asked again
    */
   apply(request: ConfigureRequest, server: ConfiguredServer, logins?: Logins): Promise<void> {
-    const done = this.#last.then(() => this.#apply(request, server, logins));
-    this.#last = done.catch(() => {});
-    return done;
+    return this.#turn.take(() => this.#apply(request, server, logins));
   }
 
   async #apply(

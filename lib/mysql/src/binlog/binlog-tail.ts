@@ -1,5 +1,6 @@
 import { open, stat } from 'node:fs/promises';
 import { EMPTY_GTIDS, type GtidSet, GtidSetBuilder, unionGtids } from '@radondb/api/gtid';
+import { Turn } from '@radondb/runtime';
 import { BinlogEventReader } from './event-reader.ts';
 import { EVENT_TYPE } from './event-types.ts';
 import { decodePreviousGtids } from './gtid-events.ts';
@@ -27,7 +28,7 @@ export class BinlogTail {
   #file: FileTail | null = null;
   /** The result of `skippedBefore` for the current file, or null until it is known. */
   #skipped: GtidSet | null = null;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #turn = new Turn();
 
   constructor(folder: string, indexFile: string) {
     this.#folder = folder;
@@ -37,9 +38,7 @@ export class BinlogTail {
   /** @throws BinlogCorruptError, BinlogEncryptedError */
   async read(): Promise<TailContent> {
     // Reads are serialized, because each continues at the position of the previous one.
-    const result = this.#queue.then(async () => await this.#readAppended());
-    this.#queue = result.catch(() => undefined);
-    return await result;
+    return await this.#turn.take(() => this.#readAppended());
   }
 
   async #readAppended(): Promise<TailContent> {

@@ -12,8 +12,7 @@ export async function waitFor<T>(
     if (remaining <= 0) return null;
     const answer = await ask(remaining);
     if (answer !== null) return answer;
-    await delay(Math.min(options.everyMs, Math.max(0, deadline - performance.now())), undefined, {
-      ...(options.signal === undefined ? {} : { signal: options.signal }),
-    });
+    const pauseMs = Math.min(options.everyMs, Math.max(0, deadline - performance.now()));
+    await delay(pauseMs, undefined, { signal: options.signal });
   }
 }
