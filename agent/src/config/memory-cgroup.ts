@@ -1,6 +1,7 @@
 /** Reads the memory controller of this container, with cgroup v1 or v2. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { readOrEmpty } from '@radondb/runtime/files';
 
 /** The lines of `memory.stat` that the kernel cannot reclaim, in cgroup v2 and in v1. */
 const HELD =
@@ -24,7 +25,7 @@ export interface MemoryCgroup {
 
 /** @returns null if the cgroup cannot be read */
 export function findMemoryCgroup(root = '/', pid: number | 'self' = 'self'): MemoryCgroup | null {
-  const own = read(join(root, `proc/${pid}/cgroup`));
+  const own = readOrEmpty(join(root, `proc/${pid}/cgroup`));
   const v1 = /^\d+:(?:\w+,)*memory(?:,\w+)*:(.*)$/m.exec(own)?.[1];
   const mount = join(root, 'sys/fs/cgroup', v1 === undefined ? '' : 'memory');
   // Unless the container sees the cgroups of the node, its own is at the top of the mount.
@@ -37,16 +38,21 @@ export function findMemoryCgroup(root = '/', pid: number | 'self' = 'self'): Mem
   const limit = join(folder, v1 === undefined ? 'memory.max' : 'memory.limit_in_bytes');
   let pageKib: number | undefined;
   return {
-    heldBytes: () => parseHeldBytes(read(stat)),
-    hugeBytes: () => Number(/^(?:anon_thp|total_rss_huge) (\d+)$/m.exec(read(stat))?.[1] ?? 0),
+    heldBytes: () => parseHeldBytes(readOrEmpty(stat)),
+    hugeBytes: () =>
+      Number(/^(?:anon_thp|total_rss_huge) (\d+)$/m.exec(readOrEmpty(stat))?.[1] ?? 0),
     touchedBy(owner, thread) {
-      pageKib ??= Number(/^KernelPageSize: *(\d+)/m.exec(read('/proc/self/smaps'))?.[1] ?? 4);
-      const faults = /\) (?:\S+ ){7}(\d+)/.exec(read(`/proc/${owner}/task/${thread}/stat`))?.[1];
+      pageKib ??= Number(
+        /^KernelPageSize: *(\d+)/m.exec(readOrEmpty('/proc/self/smaps'))?.[1] ?? 4,
+      );
+      const faults = /\) (?:\S+ ){7}(\d+)/.exec(
+        readOrEmpty(`/proc/${owner}/task/${thread}/stat`),
+      )?.[1];
       return 1024 * pageKib * Number(faults ?? 0);
     },
     limitBytes: () => lowestOf([limit]),
     usableBytes: () => lowestOf([limit, join(folder, 'memory.high')]),
-    oomKills: () => parseOomKills(read(events)),
+    oomKills: () => parseOomKills(readOrEmpty(events)),
   };
 }
 
@@ -60,14 +66,8 @@ export function parseOomKills(events: string): number {
 
 /** Without a limit, v2 has "max", and v1 has almost 2^63. */
 function lowestOf(files: readonly string[]): number | null {
-  const limits = files.map((it) => Number.parseInt(read(it), 10)).filter(Number.isSafeInteger);
+  const limits = files
+    .map((it) => Number.parseInt(readOrEmpty(it), 10))
+    .filter(Number.isSafeInteger);
   return limits.length === 0 ? null : Math.min(...limits);
-}
-
-function read(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -1,7 +1,7 @@
 /** Probes a member's volume, and reads what Linux knows about its device and its mount. */
-import { readFileSync } from 'node:fs';
 import { constants, open, readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { readOrEmpty } from '@radondb/runtime/files';
 
 const BLOCK = Buffer.alloc(4_096, '.');
 const SECTOR_BYTES = 512;
@@ -38,9 +38,7 @@ export async function openVolume(directory: string): Promise<Volume> {
       return performance.now() - beganAtMs;
     },
     writtenBytes(pid) {
-      const sectors = readKernelFile(join(device, 'stat')).trim().split(/\s+/u)[
-        WRITTEN_SECTORS_FIELD
-      ];
+      const sectors = readOrEmpty(join(device, 'stat')).trim().split(/\s+/u)[WRITTEN_SECTORS_FIELD];
       if (sectors !== undefined) return Number(sectors) * SECTOR_BYTES;
       return ioBytesOf(pid, 'write');
     },
@@ -49,19 +47,10 @@ export async function openVolume(directory: string): Promise<Volume> {
 
 /** What a process has read from and written to disks so far, or zero if that is unknown. */
 export function ioBytesOf(pid: number | null, only?: 'read' | 'write'): number {
-  const counters = readKernelFile(`/proc/${pid}/io`).matchAll(/^(read|write)_bytes: (\d+)$/gmu);
+  const counters = readOrEmpty(`/proc/${pid}/io`).matchAll(/^(read|write)_bytes: (\d+)$/gmu);
   return [...counters]
     .filter(([, kind]) => kind === (only ?? kind))
     .reduce((sum, [, , bytes]) => sum + Number(bytes), 0);
-}
-
-/** Empty if it is missing. /proc and /sys never wait for the disk, whereas all libuv threads may. */
-export function readKernelFile(file: string): string {
-  try {
-    return readFileSync(file, 'latin1');
-  } catch {
-    return '';
-  }
 }
 
 export async function readMountIdentity(directory: string): Promise<MountIdentity> {

@@ -1,5 +1,4 @@
 /** Applies new certificates and `spec.tls.mode` without a restart, and reports what is in use. */
-import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { TlsFiles } from '@radondb/agent-client';
@@ -7,7 +6,7 @@ import { type MemberReport, TLS_FILES } from '@radondb/api';
 import { MysqlStatementError, MysqlUnreachableError, quote, Sessions } from '@radondb/mysql/client';
 import type { Logger } from '@radondb/runtime';
 import { tickOrThrow, timeoutSignal } from '@radondb/runtime';
-import { FolderChanges } from '@radondb/runtime/files';
+import { FolderChanges, readOrEmpty } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { MysqldServer } from '../ports.ts';
@@ -140,13 +139,5 @@ export class TlsReloader {
     }
     log.info({ certFile, required }, 'mysqld has reloaded its TLS settings');
     return true;
-  }
-}
-
-function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
   }
 }

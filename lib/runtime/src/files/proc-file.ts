@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 
 const BUFFER = Buffer.alloc(2_048);
 
@@ -22,4 +22,13 @@ export function procFileReader(): (path: string) => string | null {
       return null;
     }
   };
+}
+
+/** Empty if it is missing. /proc and /sys never wait for the disk, whereas all libuv threads may. */
+export function readOrEmpty(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
 }

@@ -5,8 +5,9 @@
  */
 import { readdirSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { readOrEmpty } from '@radondb/runtime/files';
 import { LOADED_BYTES_PER_MS } from '../../core/slow-disk.ts';
-import { ioBytesOf, openVolume, readKernelFile, type Volume } from '../../disk/volume.ts';
+import { ioBytesOf, openVolume, type Volume } from '../../disk/volume.ts';
 import { fieldsOf } from './process-state.ts';
 
 const SAMPLES = 5;
@@ -48,7 +49,7 @@ export class DiskActivity {
 /** Whether a thread is in uninterruptible sleep. @throws if the process has exited */
 async function isWaitingForDisk(pid: number): Promise<boolean> {
   for (const [index, thread] of readdirSync(`/proc/${pid}/task`).entries()) {
-    if (fieldsOf(readKernelFile(`/proc/${pid}/task/${thread}/stat`))[0] === 'D') return true;
+    if (fieldsOf(readOrEmpty(`/proc/${pid}/task/${thread}/stat`))[0] === 'D') return true;
     if (index % THREADS_PER_TURN === 0) await nextTurn();
   }
   return false;
