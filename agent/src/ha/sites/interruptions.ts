@@ -2,10 +2,9 @@
 import { formatGtidSet, singleGtid } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol';
 import {
-  decodeGtid,
-  decodeTaggedGtid,
-  EVENT_TYPE,
+  decodeGtidEvent,
   HEADER_BYTES,
+  isGtidEvent,
   readHeader,
   transactionLengthOf,
 } from '@radondb/mysql/binlog';
@@ -47,15 +46,14 @@ export class Transfer {
     if (this.#event === null || this.#missing <= 0) return null;
     const { type } = readHeader(this.#event, 0);
     const body = this.#event.subarray(HEADER_BYTES);
-    const gtid = type === EVENT_TYPE.GTID ? decodeGtid(body) : decodeTaggedGtid(body);
+    const gtid = decodeGtidEvent(type, body);
     return { gtid: formatGtidSet(singleGtid(gtid)), bytes: transactionLengthOf({ type, body }) };
   }
 
   #notice(event: Buffer, arrived: number): void {
     if (event.length < HEADER_BYTES) return;
     const { type, size } = readHeader(event, 0);
-    const isGtid = type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED;
-    if (!isGtid || size !== event.length) return;
+    if (!isGtidEvent(type) || size !== event.length) return;
     this.#missing = transactionLengthOf({ type, body: event.subarray(HEADER_BYTES) }) - arrived;
     this.#event = event;
   }

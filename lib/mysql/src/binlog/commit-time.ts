@@ -4,10 +4,10 @@ import { VarlenReader } from './varlen.ts';
 
 type GtidEvent = Pick<BinlogEvent, 'type' | 'body'>;
 
-export const TIMESTAMP_AT = 42;
-export const TIMESTAMP_BYTES = 7;
+const TIMESTAMP_AT = 42;
+const TIMESTAMP_BYTES = 7;
 /** In the last byte of the immediate timestamp: a different original timestamp follows. */
-export const HAS_ORIGINAL = 0x80;
+const HAS_ORIGINAL = 0x80;
 /** Field ids of a tagged GTID event. */
 const FIELD = { UUID: 1n, TAG: 3n, IMMEDIATE: 6n, ORIGINAL: 7n, LENGTH: 8n } as const;
 
@@ -17,16 +17,14 @@ const FIELD = { UUID: 1n, TAG: 3n, IMMEDIATE: 6n, ORIGINAL: 7n, LENGTH: 8n } as 
  */
 export function commitUsOf({ type, body }: GtidEvent): number {
   if (type === EVENT_TYPE.GTID_TAGGED) return taggedField(body, FIELD.ORIGINAL);
-  const hasOriginal = (body.readUInt8(TIMESTAMP_AT + TIMESTAMP_BYTES - 1) & HAS_ORIGINAL) !== 0;
-  const at = hasOriginal ? TIMESTAMP_AT + TIMESTAMP_BYTES : TIMESTAMP_AT;
+  const at = isRelayed(body) ? TIMESTAMP_AT + TIMESTAMP_BYTES : TIMESTAMP_AT;
   return body.readUIntLE(at, 6) + body.readUInt8(at + 6) * 2 ** 48;
 }
 
 /** `transaction_length`: the bytes of all its events, with the GTID event itself. */
 export function transactionLengthOf({ type, body }: GtidEvent): number {
   if (type === EVENT_TYPE.GTID_TAGGED) return taggedField(body, FIELD.LENGTH);
-  const hasOriginal = (body.readUInt8(TIMESTAMP_AT + TIMESTAMP_BYTES - 1) & HAS_ORIGINAL) !== 0;
-  const at = TIMESTAMP_AT + TIMESTAMP_BYTES * (hasOriginal ? 2 : 1);
+  const at = TIMESTAMP_AT + TIMESTAMP_BYTES * (isRelayed(body) ? 2 : 1);
   const first = body.readUInt8(at);
   return first < 251 ? first : body.readUIntLE(at + 1, { 252: 2, 253: 3 }[first] ?? 6);
 }
@@ -47,4 +45,9 @@ function taggedField(body: Buffer, last: bigint): number {
   }
   if (value === null) throw new RangeError('a tagged GTID event without a commit timestamp');
   return value;
+}
+
+/** Whether the source had itself replicated the transaction. */
+export function isRelayed(body: Buffer): boolean {
+  return (body.readUInt8(TIMESTAMP_AT + TIMESTAMP_BYTES - 1) & HAS_ORIGINAL) !== 0;
 }

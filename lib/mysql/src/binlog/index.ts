@@ -15,7 +15,7 @@ export * from './gtid-events.ts';
 export * from './log-index.ts';
 export * from './long-transactions.ts';
 export * from './packed-rows.ts';
-export { unpackTransaction, xaInPayload } from './payload.ts';
+export { readRange, unpackTransaction, xaInPayload } from './payload.ts';
 export * from './pick-events.ts';
 export { queryLayout } from './query-event.ts';
 export { readEvents } from './read-events.ts';

@@ -1,12 +1,6 @@
 /** Finds the transactions of a relay log that will take long to apply, from their first events. */
 import type { Gtid } from '@radondb/api/gtid';
-import {
-  commitUsOf,
-  HAS_ORIGINAL,
-  TIMESTAMP_AT,
-  TIMESTAMP_BYTES,
-  transactionLengthOf,
-} from './commit-time.ts';
+import { commitUsOf, isRelayed, transactionLengthOf } from './commit-time.ts';
 import { EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
 import { decodeGtid } from './gtid-events.ts';
 
@@ -56,11 +50,6 @@ export function findLongTransactions(bytes: Buffer): {
 function isNumbered(body: Buffer): boolean {
   const number = Number(body.readBigInt64LE(17));
   return Number.isSafeInteger(number) && number >= 1;
-}
-
-/** Whether the source had itself replicated the transaction. */
-function isRelayed(body: Buffer): boolean {
-  return (body.readUInt8(TIMESTAMP_AT + TIMESTAMP_BYTES - 1) & HAS_ORIGINAL) !== 0;
 }
 
 /** A replica needs about as long as the primary did. The log has whole seconds only. */

@@ -90,7 +90,11 @@ function payloadOffset(transaction: Buffer): number {
 }
 
 /** A read stream would stay attached to the handle, one for each transaction of the file. */
-async function* readRange(handle: FileHandle, start: number, end: number): AsyncGenerator<Buffer> {
+export async function* readRange(
+  handle: FileHandle,
+  start: number,
+  end: number,
+): AsyncGenerator<Buffer> {
   for (let position = start; position < end;) {
     const buffer = Buffer.alloc(Math.min(READ_BYTES, end - position));
     const { bytesRead } = await handle.read(buffer, { position });

@@ -3,7 +3,7 @@ import type { Gtid, GtidSet } from '@radondb/api/gtid';
 import { commitUsOf } from './commit-time.ts';
 import { BinlogCorruptError } from './errors.ts';
 import { BinlogEventReader } from './event-reader.ts';
-import { type BinlogEvent, EVENT_TYPE } from './event-types.ts';
+import { type BinlogEvent, EVENT_TYPE, isGtidEvent } from './event-types.ts';
 import { formatEventBytes } from './file-head.ts';
 import { decodePreviousGtids } from './gtid-events.ts';
 import { type TransactionKind, TransactionTracker } from './transactions.ts';
@@ -72,7 +72,6 @@ export class TransactionScanner {
     if (type === EVENT_TYPE.PREVIOUS_GTIDS) this.#previous = decodePreviousGtids(event.body);
     for (const { gtid, kind, offset, end } of this.#tracker.accept(event))
       if (gtid !== null) found.push({ gtid, kind, offset, end, commitUs: this.#commitUs });
-    if (type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED)
-      this.#commitUs = commitUsOf(event);
+    if (isGtidEvent(type)) this.#commitUs = commitUsOf(event);
   }
 }

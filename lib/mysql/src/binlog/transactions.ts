@@ -1,6 +1,6 @@
 import type { Gtid } from '@radondb/api/gtid';
-import { type BinlogEvent, EVENT_TYPE } from './event-types.ts';
-import { decodeGtid, decodeTaggedGtid } from './gtid-events.ts';
+import { type BinlogEvent, EVENT_TYPE, isGtidEvent } from './event-types.ts';
+import { decodeGtidEvent } from './gtid-events.ts';
 import { decodeQuery } from './query-event.ts';
 import { decodeXaEnd, decodeXaPrepare, type XaChange } from './xa.ts';
 
@@ -53,16 +53,9 @@ export class TransactionTracker {
    * @throws RangeError if the event is malformed
    */
   accept(event: BinlogEvent): readonly BinlogTransaction[] {
-    switch (event.type) {
-      case EVENT_TYPE.GTID:
-        return this.#begin(event, decodeGtid(event.body));
-      case EVENT_TYPE.GTID_TAGGED:
-        return this.#begin(event, decodeTaggedGtid(event.body));
-      case EVENT_TYPE.ANONYMOUS_GTID:
-        return this.#begin(event, null);
-      default:
-        return this.#continue(event);
-    }
+    if (isGtidEvent(event.type)) return this.#begin(event, decodeGtidEvent(event.type, event.body));
+    if (event.type === EVENT_TYPE.ANONYMOUS_GTID) return this.#begin(event, null);
+    return this.#continue(event);
   }
 
   #begin(event: BinlogEvent, gtid: Gtid | null): readonly BinlogTransaction[] {

@@ -1,4 +1,4 @@
-import { constants, copyFile, type FileHandle, mkdir, open, readdir, stat } from 'node:fs/promises';
+import { constants, copyFile, mkdir, open, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { type GtidSet, intersectGtids, isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
 import {
@@ -7,6 +7,7 @@ import {
   RELAY_LOG_INDEX,
   readEvents,
   readLogIndex,
+  readRange,
   scanLogFile,
   TransactionTracker,
 } from '@radondb/mysql/binlog';
@@ -19,7 +20,6 @@ import {
 } from '@radondb/runtime/files';
 import type { MysqldLayout } from '../layout.ts';
 
-const COPY_BYTES = 1024 * 1024;
 export const MANIFEST = 'manifest.json';
 const LOGS = [
   { kind: 'relay-log', index: RELAY_LOG_INDEX },
@@ -91,32 +91,17 @@ export async function saveTail(
     await using source = await open(file, 'r');
     await using target = await open(path.join(folder, name), 'wx', 0o640);
     let bytes = 0;
-    for await (const part of headAndTail(source, offset, await headBytes(file))) {
-      await target.writeFile(part);
-      bytes += part.length;
+    const head = readRange(source, 0, await headBytes(file));
+    const tail = readRange(source, offset, Number.POSITIVE_INFINITY);
+    for (const range of [head, tail]) {
+      for await (const part of range) {
+        await target.writeFile(part);
+        bytes += part.length;
+      }
     }
     const gtids = evidence.content.toString();
     return [{ file: name, bytes, gtids, cutFrom: path.basename(file), offset }];
   });
-}
-
-async function* headAndTail(
-  source: FileHandle,
-  offset: number,
-  headEnd: number,
-): AsyncGenerator<Buffer> {
-  for (const [from, to] of [
-    [0, headEnd],
-    [offset, Number.POSITIVE_INFINITY],
-  ] as const) {
-    for (let at = from; at < to;) {
-      const buffer = Buffer.alloc(Math.min(COPY_BYTES, to - at));
-      const { bytesRead } = await source.read(buffer, 0, buffer.length, at);
-      if (bytesRead === 0) break;
-      at += bytesRead;
-      yield buffer.subarray(0, bytesRead);
-    }
-  }
 }
 
 /** Where the format description and Previous_gtids of a binlog file end. */
