@@ -57,47 +57,6 @@ export function renderStatement(statement: Statement, secrets: 'shown' | 'masked
     case 'revoke':
       return renderGrant(statement);
     case 'createClaims':
-    case 'claimSchema':
-    case 'retainSchema':
-    case 'forgetSchema':
-    case 'createSchema':
-    case 'alterSchema':
-    case 'dropSchema':
-      return renderSchema(statement);
-  }
-}
-
-function renderGrant(statement: Extract<Statement, { do: 'grant' | 'revoke' }>): string {
-  const { scope, grantOption } = statement;
-  const name = account(statement.account);
-  if (scope.kind === 'role') return `REVOKE ${account(scope.role)} FROM ${name}`;
-  if (scope.kind === 'proxy') return `REVOKE PROXY ON ${account(scope.proxied)} FROM ${name}`;
-  const list = privilegeList(statement.privileges);
-  if (statement.do === 'revoke') {
-    const all = grantOption ? [...list, 'GRANT OPTION'] : list;
-    return `REVOKE ${all.join(', ')} ON ${on(scope)} FROM ${name}`;
-  }
-  const privileges = list.length === 0 ? 'USAGE' : list.join(', ');
-  return `GRANT ${privileges} ON ${on(scope)} TO ${name}${grantOption ? ' WITH GRANT OPTION' : ''}`;
-}
-
-function renderSchema(
-  statement: Exclude<
-    Statement,
-    {
-      do:
-        | 'createUser'
-        | 'alterUser'
-        | 'discardOldPassword'
-        | 'dropUser'
-        | 'changePolicy'
-        | 'grant'
-        | 'revoke';
-    }
-  >,
-): string {
-  switch (statement.do) {
-    case 'createClaims':
       return `CREATE TABLE IF NOT EXISTS ${CLAIMS_TABLE} (
         name VARCHAR(64) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin NOT NULL PRIMARY KEY,
         owner VARCHAR(512) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin NOT NULL,
@@ -120,6 +79,20 @@ function renderSchema(
     case 'dropSchema':
       return `DROP SCHEMA ${quoteName(statement.schema)}`;
   }
+}
+
+function renderGrant(statement: Extract<Statement, { do: 'grant' | 'revoke' }>): string {
+  const { scope, grantOption } = statement;
+  const name = account(statement.account);
+  if (scope.kind === 'role') return `REVOKE ${account(scope.role)} FROM ${name}`;
+  if (scope.kind === 'proxy') return `REVOKE PROXY ON ${account(scope.proxied)} FROM ${name}`;
+  const list = privilegeList(statement.privileges);
+  if (statement.do === 'revoke') {
+    const all = grantOption ? [...list, 'GRANT OPTION'] : list;
+    return `REVOKE ${all.join(', ')} ON ${on(scope)} FROM ${name}`;
+  }
+  const privileges = list.length === 0 ? 'USAGE' : list.join(', ');
+  return `GRANT ${privileges} ON ${on(scope)} TO ${name}${grantOption ? ' WITH GRANT OPTION' : ''}`;
 }
 
 function isClaim(claim: { readonly schema: string; readonly uid: string }): string {
