@@ -6,10 +6,9 @@
 
 import { createHash } from 'node:crypto';
 import { close, fdatasync, open as openDescriptor, write } from 'node:fs';
-import { open, readFile, rename } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { open, readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { nullIfMissing } from '@radondb/runtime/files';
+import { nullIfMissing, renameDurably } from '@radondb/runtime/files';
 
 const SLOT_BYTES = 4096;
 const LINE = /^(\d+) ([0-9a-f]{16}) (.*?) *\n$/s;
@@ -42,9 +41,7 @@ export class TwoSlotFile {
       await file.writeFile(Buffer.concat([encode(first), encode(first)]));
       await file.datasync();
     }
-    await rename(temporary, path);
-    await using folder = await open(dirname(path), 'r');
-    await folder.sync();
+    await renameDurably(temporary, path);
     return new TwoSlotFile(await promisify(openDescriptor)(path, 'r+'), first);
   }
 

@@ -19,15 +19,14 @@ export class Resolver {
   /** Successive calls return the addresses of a name in turn. */
   async addressOf(host: string): Promise<string> {
     if (isIP(host) !== 0) return host;
-    this.#running ??= { host, addresses: this.#resolve(host).finally(() => this.#forget()) };
+    this.#running ??= {
+      host,
+      addresses: this.#resolve(host).finally(() => (this.#running = null)),
+    };
     if (this.#running.host !== host) throw new Error('an earlier DNS lookup has not ended');
     const addresses = await this.#running.addresses;
     this.#turn += 1;
     return addresses[this.#turn % addresses.length] ?? host;
-  }
-
-  #forget(): void {
-    this.#running = null;
   }
 
   async #resolve(host: string): Promise<readonly string[]> {

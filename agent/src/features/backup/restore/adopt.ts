@@ -9,10 +9,7 @@ import { moveStatements, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../../../config/agent-config.ts';
 import { AGENT_HOSTS } from '../../../ha/mysqld/accounts/init-sql.ts';
-import {
-  accountStatements,
-  replicaAccounts,
-} from '../../../ha/mysqld/accounts/replica-accounts.ts';
+import { adoptionStatements } from '../../../ha/mysqld/accounts/site-accounts.ts';
 
 const LISTED = 20;
 
@@ -44,15 +41,13 @@ export async function resetInternalAccounts(
   session: Session,
   { agent, replication }: Pick<AgentCredentials, 'agent' | 'replication'>,
 ): Promise<void> {
-  const replicas = [replication.user, ...replicaAccounts(replication.user)];
   const statements = [
     ...AGENT_HOSTS.map((host) => quoteAccount(agent.user, host)).flatMap((account) => [
       `CREATE USER IF NOT EXISTS ${account}`,
       `ALTER USER ${account} IDENTIFIED BY ${quote(agent.password)} ${NO_PASSWORD_POLICY} ACCOUNT UNLOCK`,
       `GRANT ALL PRIVILEGES ON *.* TO ${account} WITH GRANT OPTION`,
     ]),
-    `DROP USER IF EXISTS ${replicas.map((user) => quoteAccount(user, '%')).join(', ')}`,
-    ...accountStatements(replicas.map((user) => ({ user, password: replication.password }))),
+    ...adoptionStatements({ replication }),
   ];
   for (const statement of statements) await session.execute(statement);
 }

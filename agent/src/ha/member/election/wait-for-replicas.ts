@@ -26,7 +26,10 @@ export async function awaitOtherCandidate(
   const { clock } = context;
   const untilMs = clock.monotonicMs() + forMs;
   while (clock.monotonicMs() < untilMs) {
-    const held = await askOtherVoters(context, async (name) => await holds(context, name, base));
+    const answers = otherVoters(context).map((name) =>
+      holds(context, name, base).catch(() => null),
+    );
+    const held = await Promise.all(answers);
     // Stop if no voter answers, or if one has the base.
     if (held.every((has) => has === null) || held.includes(true)) return;
     await pause(signal);
@@ -122,16 +125,6 @@ async function areComing(
 ): Promise<boolean> {
   const others = await reportsOf(context, otherVoters(context), LONG_STATUS_MS);
   return areAcknowledgementsComing({ others, w: context.cluster.state.config.w, executed });
-}
-
-/** The result is null for a voter that does not answer. */
-async function askOtherVoters<T>(
-  context: Needs<'cluster' | 'config'>,
-  ask: (name: string) => Promise<T>,
-): Promise<readonly (T | null)[]> {
-  return await Promise.all(
-    otherVoters(context).map(async (name) => await ask(name).catch(() => null)),
-  );
 }
 
 async function pause(signal: AbortSignal): Promise<void> {

@@ -8,6 +8,7 @@ import { FillRate } from '../../core/fill-rate.ts';
 import type { MemberContext } from '../context.ts';
 import { type EpochMark, liveEpoch } from '../epoch-mark.ts';
 import type { Member } from '../member.ts';
+import { reportsOf } from '../peer-reports.ts';
 import { staysReadOnly, trustedEpoch } from '../roles.ts';
 
 const TYPE = 'DiskSpace';
@@ -118,7 +119,7 @@ export class SpaceGuard {
    * failover would not help, would come too late, or is disabled.
    */
   async findTarget(): Promise<string | null> {
-    const { cluster, config, clock, peers } = this.#context;
+    const { cluster, config, clock } = this.#context;
     const now = clock.monotonicMs();
     const { enabled } = config.failover;
     const delayMs = crashDelayMs(config.failover, cluster);
@@ -129,9 +130,7 @@ export class SpaceGuard {
     const { state } = cluster;
     const wanted = wantedVoters(state);
     const others = state.config.voters.filter((it) => it !== config.member && wanted.includes(it));
-    const reports = await Promise.all(
-      others.map((name) => peers.status(name, { timeoutMs: 1_000 }).catch(() => null)),
-    );
+    const reports = await reportsOf(this.#context, others);
     const eligible = reports.flatMap((it) =>
       it?.state === 'following' && it.findings.every(({ type }) => type !== TYPE) ? it.member : [],
     );

@@ -47,7 +47,9 @@ export async function dropLinkAccount(
 }
 
 /** Replaces the replication accounts in the clone of another cluster, which has other members. */
-export function adoptionStatements({ replication }: AgentCredentials): readonly string[] {
+export function adoptionStatements({
+  replication,
+}: Pick<AgentCredentials, 'replication'>): readonly string[] {
   const replicas = [replication.user, ...replicaAccounts(replication.user)];
   return [
     `DROP USER IF EXISTS ${replicas.map((user) => quoteAccount(user, '%')).join(', ')}`,

@@ -37,22 +37,14 @@ export async function recordBase(dataFolder: string, executed: GtidSet): Promise
   }
 }
 
-async function readBinlogContent(dataFolder: string): Promise<{
-  readonly content: GtidSet;
-  readonly purged: GtidSet;
-}> {
-  const base = await readBase(dataFolder);
-  const { content, purged } = await scanBinlog(dataFolder, BINLOG_INDEX);
-  return { content: unionGtids(base, content), purged: unionGtids(base, purged) };
-}
-
 export async function readDiskContent(dataFolder: string): Promise<DiskContent> {
-  const binlog = await readBinlogContent(dataFolder);
+  const base = await readBase(dataFolder);
+  const binlog = await scanBinlog(dataFolder, BINLOG_INDEX);
   const relayLog = await scanRelayLogs(dataFolder, RELAY_LOG_INDEX);
   return {
-    binlog: binlog.content,
+    binlog: unionGtids(base, binlog.content),
     relayLog: relayLog.content,
-    purged: binlog.purged,
+    purged: unionGtids(base, binlog.purged),
     serverUuid: await readServerUuid(dataFolder),
   };
 }

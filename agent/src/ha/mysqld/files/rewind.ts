@@ -165,8 +165,8 @@ export async function rewindBinlog(
 export async function readUnverifiedRewind(layout: MysqldLayout): Promise<RewindRecord | null> {
   const record = await readRecord(layout);
   if (record === null || record.state !== 'intended') return record;
-  const size = await sizeOf(path.join(layout.data, record.file));
-  if (size === null || size <= record.offset) return { ...record, state: 'cut', before: null };
+  const file = await stat(path.join(layout.data, record.file)).catch(() => null);
+  if (file === null || file.size <= record.offset) return { ...record, state: 'cut', before: null };
   if (record.before === null) await forgetRewind(layout);
   else await writeRecord(layout, record.before);
   return record.before;
@@ -190,13 +190,6 @@ export async function renewServerUuid(
   uuid: string = randomUUID(),
 ): Promise<void> {
   await writeFileDurably(path.join(dataFolder, 'auto.cnf'), `[auto]\nserver-uuid=${uuid}\n`);
-}
-
-async function sizeOf(file: string): Promise<number | null> {
-  return await stat(file).then(
-    ({ size }) => size,
-    () => null,
-  );
 }
 
 async function truncateDurably(file: string, size: number): Promise<void> {

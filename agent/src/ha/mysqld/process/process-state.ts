@@ -7,12 +7,7 @@ let lastRunning = '';
 
 /** Whether the process is stopped or traced, according to proc(5). False if it has exited. */
 export async function isStoppedProcess(pid: number): Promise<boolean> {
-  let text: string;
-  try {
-    text = await readFile(`/proc/${pid}/stat`, 'utf8');
-  } catch {
-    return false;
-  }
+  const text = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
   return ['T', 't'].includes(fieldsOf(text)[0] ?? '');
 }
 
