@@ -1,4 +1,5 @@
-import { longestMs, outages, totalAboveMs } from '@radondb/mysql/checker';
+import { longestMs, outages } from '@radondb/mysql/checker';
+import { totalAboveMs } from '../checker/measures.ts';
 import { type Aftermath, AftermathReader, NOTHING } from './aftermath.ts';
 import { type Comeback, watchComeback } from './comeback.ts';
 import type { PlannedFault } from './fault-plan.ts';

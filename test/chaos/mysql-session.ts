@@ -1,5 +1,5 @@
 import type { MysqlConnection, Row, StatementResult } from '@radondb/mysql/checker';
-import { breaksSession, type DriverFailure, outcomeOfCommit } from '@radondb/mysql/checker';
+import { type DriverFailure, outcomeOfCommit } from '@radondb/mysql/checker';
 import type { CounterValue, Swap, Transfer } from '../checker/operation.ts';
 import type { Answer, ServerIdentity, Session } from './ports.ts';
 
@@ -181,4 +181,9 @@ export function parseItems(items: unknown): readonly number[] {
 /** Short and without what differs from case to case, so that errors can be counted. */
 function errorText({ code, errno, sqlState }: DriverFailure): string {
   return sqlState === null ? code : `${code} (${errno})`;
+}
+
+/** Whether to reconnect: the connection failed, or the server is stopping, offline or read-only. */
+function breaksSession({ sqlState, errno }: DriverFailure): boolean {
+  return sqlState === null || errno === 1053 || errno === 3032 || errno === 1290 || errno === 1836;
 }

@@ -1,4 +1,5 @@
-import { checkSet, isSetSound, type SetVerdict } from '@radondb/mysql/checker';
+import { checkSet, type SetVerdict } from '@radondb/mysql/checker';
+import { isSetSound } from './measures.ts';
 import type { Operation, Transfer } from './operation.ts';
 
 /** The bank at the end of the run. */

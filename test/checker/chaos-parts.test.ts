@@ -6,13 +6,13 @@ import {
   outages,
   outcomeOfCommit,
   percentile,
-  totalAboveMs,
 } from '@radondb/mysql/checker';
 import { parseStatus } from '../chaos/cluster-status.ts';
 import { LINK_FAULTS } from '../chaos/fault-plan.ts';
 import { parseOptions, UsageError } from '../chaos/options.ts';
 import { isOurs, NotOursError } from '../chaos/process-check.ts';
 import { wayBack } from '../chaos/way-back.ts';
+import { totalAboveMs } from './measures.ts';
 
 describe('unavailability', () => {
   it('is the longest time between two answers, from the last one before the fault on', () => {

@@ -1,7 +1,8 @@
-import { checkSet, isSetSound, type SetVerdict } from '@radondb/mysql/checker';
+import { checkSet, type SetVerdict } from '@radondb/mysql/checker';
 import { type BankState, type BankVerdict, checkBank, isBankSound } from './bank-checker.ts';
 import { type CounterVerdict, checkCounters } from './counter-checker.ts';
 import { checkLists, type ListVerdict } from './list-checker.ts';
+import { isSetSound } from './measures.ts';
 import { compareMembers, type MemberContent, type MemberDifference } from './member-checker.ts';
 import type { CounterValue, ListContent, Operation, RegisterValue } from './operation.ts';
 import { checkRegisters, type RegisterVerdict } from './register-checker.ts';

@@ -25,14 +25,6 @@ export function longestMs(gaps: readonly Outage[]): number {
   return gaps.reduce((longest, gap) => Math.max(longest, gap.untilMs - gap.fromMs), 0);
 }
 
-/** All gaps that are longer than `thresholdMs`, added up. */
-export function totalAboveMs(gaps: readonly Outage[], thresholdMs: number): number {
-  return gaps
-    .map((gap) => gap.untilMs - gap.fromMs)
-    .filter((ms) => ms > thresholdMs)
-    .reduce((sum, ms) => sum + ms, 0);
-}
-
 function firstAfter(ascending: readonly number[], bound: number): number {
   let low = 0;
   let high = ascending.length;

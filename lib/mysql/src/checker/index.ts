@@ -3,7 +3,6 @@
  * writes.
  */
 export * from './availability.ts';
-export * from './invalid-history-error.ts';
 export * from './mysql-connection.ts';
 export * from './mysql-outcome.ts';
 export * from './percentile.ts';

@@ -51,8 +51,3 @@ export function outcomeOfCommit(failure: DriverFailure): Exclude<Outcome, 'ok'> 
   const refused = failure.sqlState !== null && CERTAINLY_NOT_EXECUTED.has(failure.errno ?? 0);
   return refused ? 'fail' : 'unknown';
 }
-
-/** Whether to reconnect: the connection failed, or the server is stopping, offline or read-only. */
-export function breaksSession({ sqlState, errno }: DriverFailure): boolean {
-  return sqlState === null || errno === 1053 || errno === 3032 || errno === 1290 || errno === 1836;
-}

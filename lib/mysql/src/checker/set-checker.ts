@@ -1,5 +1,3 @@
-import { InvalidHistoryError } from './invalid-history-error.ts';
-
 /**
  * `ok`: the write was acknowledged. `fail`: it certainly had no effect. `unknown`: anything else,
  * such as a connection lost after the statement was sent. Such a write may even take effect later.
@@ -79,14 +77,16 @@ export function checkSet(attempts: Iterable<Attempt>, present: Iterable<number>)
   };
 }
 
-export function isSetSound(verdict: SetVerdict): boolean {
-  return (
-    verdict.lost.length === 0 && verdict.duplicates.length === 0 && verdict.phantoms.length === 0
-  );
-}
-
 function countTimes(keys: Iterable<number>): Map<number, number> {
   const times = new Map<number, number>();
   for (const key of keys) times.set(key, (times.get(key) ?? 0) + 1);
   return times;
+}
+
+/**
+ * The history cannot be checked, for example because a key was reused. This is a bug in the caller.
+ */
+export class InvalidHistoryError extends Error {
+  override readonly name = 'InvalidHistoryError';
+  readonly code = 'INVALID_HISTORY';
 }
