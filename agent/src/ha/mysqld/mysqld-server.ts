@@ -81,6 +81,7 @@ export interface MysqldServerOptions {
   readonly guard?: StartGuard | undefined;
 }
 
+/** Use it from the main thread: with setpriv, mysqld dies with the thread that spawned it. */
 export class MysqldServerAdapter implements ControlledMysqld {
   readonly #config: AgentConfig;
   readonly #credentials: AgentCredentials;

@@ -16,7 +16,7 @@ export interface LogFileScan {
   readonly own: GtidSet;
   /** Complete transactions without GTID. */
   readonly anonymous: number;
-  /** The in-use flag: mysqld did not close the file, and recovers it at its next start. */
+  /** The in-use flag: mysqld did not close the file. Only then does crash recovery read it. */
   readonly inUse: boolean;
   /** Whether the file has a Rotate or Stop event, which means that it was closed properly. */
   readonly ended: boolean;

@@ -24,7 +24,7 @@ export function procFileReader(): (path: string) => string | null {
   };
 }
 
-/** Empty if it is missing. /proc and /sys never wait for the disk, whereas all libuv threads may. */
+/** Empty if it is unreadable. /proc and /sys never wait for the disk, whereas all libuv threads may. */
 export function readOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');
