@@ -117,7 +117,7 @@ export class Accounts {
     const run = new StatementRun(session, request);
     const passwords = new PasswordCheck();
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
-      const { plan, oldPasswordUntilMs } = await this.#observeAndPlan(session, request, passwords);
+      const plan = await this.#observeAndPlan(session, request, passwords);
       if (plan.problems.length > 0) {
         this.#log(request, run);
         return { ...EMPTY_ANSWER, changes: run.changes, problems: plan.problems };
@@ -127,8 +127,8 @@ export class Accounts {
       if (run.isOver(plan.statements)) {
         this.#log(request, run);
         const done = run.problems.length === 0;
+        const { warnings = [], oldPasswordUntilMs = null } = plan;
         const answer = { done, changes: run.changes, problems: run.problems, oldPasswordUntilMs };
-        const { warnings = [] } = plan;
         return warnings.length === 0 ? answer : { ...answer, warnings };
       }
       await run.execute(plan.statements);
@@ -168,41 +168,36 @@ export class Accounts {
       case 'ensureAccount': {
         const { user } = request;
         const observed = await observeAccounts(session, { user, uid: owner.uid });
-        const result = await this.#planEnsure(request, observed, passwords);
-        const plan = await withPolicy(session, request, result.plan, this.#options);
-        return { ...result, plan: await this.#makeSafe(session, plan, observed) };
+        const { oldPasswordUntilMs = null, ...ensured } = await this.#planEnsure(
+          request,
+          observed,
+          passwords,
+        );
+        const plan = await withPolicy(session, request, ensured, this.#options);
+        return { ...(await this.#makeSafe(session, plan, observed)), oldPasswordUntilMs };
       }
       case 'releaseAccount': {
         const observed = await observeAccounts(session, { user: null, uid: owner.uid });
         const plan = planRelease(owner, request.policy, observed);
         const safe = await this.#makeSafe(session, plan, observed);
-        return {
-          plan: await withEndedPolicies(session, safe, owner.uid),
-          oldPasswordUntilMs: null,
-        };
+        return await withEndedPolicies(session, safe, owner.uid);
       }
       case 'lockAccount': {
         const plan = await planLock(session, request, this.#options.onSessionsEnded);
-        return {
-          plan: await withEndedPolicies(session, plan, owner.uid),
-          oldPasswordUntilMs: null,
-        };
+        return await withEndedPolicies(session, plan, owner.uid);
       }
       case 'restrictAccount':
-        return { plan: await planRestriction(session, request), oldPasswordUntilMs: null };
+        return await planRestriction(session, request);
       case 'ensureSchema': {
         const observed = await observeSchemas(session, request, owner.uid);
         const inherited = this.#options.inheritsCollation
           ? await serverCollation(session, request.charset)
           : null;
-        return { plan: planSchema(request, observed, inherited), oldPasswordUntilMs: null };
+        return planSchema(request, observed, inherited);
       }
       case 'releaseSchema': {
         const observed = await observeSchemas(session, null, owner.uid);
-        return {
-          plan: planSchemaRelease(owner, request.policy, observed),
-          oldPasswordUntilMs: null,
-        };
+        return planSchemaRelease(owner, request.policy, observed);
       }
     }
   }
@@ -236,9 +231,8 @@ export class Accounts {
     const adoption = request.user === applicationUser ? 'forbidden' : requested;
     const plan = planAccounts(request.owner, desired, withPassword, clock.unixMs(), adoption);
     const problems = protectionProblems(plan.statements, this.#options.unprotected?.() ?? []);
-    if (problems.length > 0)
-      return { plan: { statements: [], problems }, oldPasswordUntilMs: null };
-    return { plan, oldPasswordUntilMs: oldPasswordUntil(desired, observed) };
+    if (problems.length > 0) return { statements: [], problems };
+    return { ...plan, oldPasswordUntilMs: oldPasswordUntil(desired, observed) };
   }
 
   #log(request: AccountsRequest, run: Pick<StatementRun, 'changes'>): void {
@@ -248,9 +242,8 @@ export class Accounts {
   }
 }
 
-interface PlanResult {
-  readonly plan: Plan;
-  readonly oldPasswordUntilMs: number | null;
+interface PlanResult extends Plan {
+  readonly oldPasswordUntilMs?: number | null;
 }
 
 const EMPTY_ANSWER: AccountsAnswer = {
