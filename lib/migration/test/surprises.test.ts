@@ -6,10 +6,8 @@ import { planSourceAccounts } from '../src/accounts/plan-accounts.ts';
 import * as rules from '../src/check/schema-rules.ts';
 
 function planWithDefiners(...definers: { user: string; host: string }[]) {
-  const grants = ['db', 'tablesPriv', 'columnsPriv', 'procsPriv', 'proxiesPriv', 'globalGrants'];
-  const none = Object.fromEntries([...grants, 'roleEdges'].map((table) => [table, []]));
   const accounts = definers.map(({ user, host }) => ({
-    ...parseAccount({ ...none, user: { User: user, Host: host, plugin: 'sha256_password' } }),
+    ...parseAccount({ User: user, Host: host, plugin: 'sha256_password' }),
     passwordHash: '',
     passwordLifetime: null,
     passwordPolicy: [],

@@ -4,7 +4,6 @@ import {
   nameOf,
   type ObservedAccount,
   parseAccount,
-  type Row,
 } from '@radondb/mysql/accounts';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
@@ -66,23 +65,21 @@ export async function readSourceAccounts(
   const hasRoles = seriesOf(await source.value('SELECT @@version')) >= MYSQL_8;
   const byAccount = async (table: string, exists = true, columns = '*') => {
     const rows = exists ? await source.records(`SELECT ${columns} FROM mysql.${table}`) : [];
-    const groups = new Map<string, Row[]>();
-    for (const row of rows) {
-      const key = accountKey(nameOf(row));
-      groups.getOrInsert(key, []).push(row);
-    }
+    const groups = Map.groupBy(rows, (row) => accountKey(nameOf(row)));
     return {
       isEmpty: rows.length === 0,
       of: (name: AccountName) => groups.get(accountKey(name)) ?? [],
     };
   };
-  const db = await byAccount('db');
-  const tables = await byAccount('tables_priv');
-  const columns = await byAccount('columns_priv');
-  const routines = await byAccount('procs_priv');
-  const proxies = await byAccount('proxies_priv');
-  const dynamic = await byAccount('global_grants', hasRoles);
-  const roles = await byAccount('role_edges', hasRoles, '*, TO_USER AS USER, TO_HOST AS HOST');
+  const granted = {
+    db: await byAccount('db'),
+    tables_priv: await byAccount('tables_priv'),
+    columns_priv: await byAccount('columns_priv'),
+    procs_priv: await byAccount('procs_priv'),
+    proxies_priv: await byAccount('proxies_priv'),
+    global_grants: await byAccount('global_grants', hasRoles),
+    role_edges: await byAccount('role_edges', hasRoles, '*, TO_USER AS USER, TO_HOST AS HOST'),
+  };
   const defaultRoles = await byAccount('default_roles', hasRoles);
   const users = await source.records(
     'SELECT *, HEX(authentication_string) AS password_hash FROM mysql.user ORDER BY User, Host',
@@ -90,18 +87,8 @@ export async function readSourceAccounts(
   const accounts = users.map((user): SourceAccount => {
     const name = nameOf(user);
     const { metadata } = JSON.parse(user['User_attributes'] ?? '{}') as { metadata?: unknown };
-    const parsed = parseAccount({
-      user,
-      db: db.of(name),
-      tablesPriv: tables.of(name),
-      columnsPriv: columns.of(name),
-      procsPriv: routines.of(name),
-      proxiesPriv: proxies.of(name),
-      globalGrants: dynamic.of(name),
-      roleEdges: roles.of(name),
-    });
     return {
-      ...parsed,
+      ...parseAccount(user, (table) => granted[table].of(name)),
       passwordHash: user['password_hash'] ?? '',
       passwordLifetime: user['password_lifetime'] ? Number(user['password_lifetime']) : null,
       passwordPolicy: passwordPolicyOf(user),
@@ -114,7 +101,9 @@ export async function readSourceAccounts(
   });
   // A cutover waits for this, so only the lists that some grant needs are read.
   const objects = new Set<string>();
-  const needed = [tables, routines, columns].map(({ isEmpty }) => !isEmpty);
+  const needed = [granted.tables_priv, granted.procs_priv, granted.columns_priv].map(
+    (it) => !it.isEmpty,
+  );
   for (const query of OBJECTS.filter((_, at) => needed[at]))
     for (const [schema = '', name = '', part] of await source.rows(query))
       objects.add(objectKey(schema, name, part));

@@ -3,7 +3,7 @@
  */
 import type { EnsureSchemaRequest } from '@radondb/api';
 import { quote } from '../client/quote.ts';
-import { ACCOUNT_TABLES, accountRows, nameOf, parseAccount, type Row } from './parse-rows.ts';
+import { ACCOUNT_TABLES, nameOf, parseAccount, type Row } from './parse-rows.ts';
 import type { ObservedSchemas, SchemaClaim } from './plan-schema.ts';
 import { CLAIMS_TABLE } from './render.ts';
 import type { AccountName, ListedAccount, ObservedAccount } from './types.ts';
@@ -52,9 +52,8 @@ export async function listAccounts(session: WriteSession): Promise<readonly List
     }
   return rows.map((row) => {
     const key = keyOf(row);
-    const { name, mark, locked, stored, grants } = parseAccount(
-      accountRows(row, (table) => granted.get(table + key) ?? []),
-    );
+    const rowsOf = (table: string): Row[] => granted.get(table + key) ?? [];
+    const { name, mark, locked, stored, grants } = parseAccount(row, rowsOf);
     const secrets = [stored, String(row['old_digest'] ?? stored)];
     return { name, mark, locked, access: { secrets, grants } };
   });
@@ -66,18 +65,13 @@ export async function listClaims(session: WriteSession): Promise<readonly Schema
 
 async function observeOne(session: WriteSession, user: Row): Promise<ObservedAccount> {
   const name = nameOf(user);
-  const of = async (table: string, columns = ['User', 'Host']) =>
-    await session.rows(`SELECT * FROM mysql.${table} WHERE ${isAccount(name, columns)}`);
-  return parseAccount({
-    user,
-    db: await of('db'),
-    tablesPriv: await of('tables_priv'),
-    columnsPriv: await of('columns_priv'),
-    procsPriv: await of('procs_priv'),
-    proxiesPriv: await of('proxies_priv'),
-    globalGrants: await of('global_grants'),
-    roleEdges: await of('role_edges', ['TO_USER', 'TO_HOST']),
-  });
+  const granted = new Map<string, readonly Row[]>();
+  for (const table of ACCOUNT_TABLES) {
+    const columns = table === 'role_edges' ? ['TO_USER', 'TO_HOST'] : ['User', 'Host'];
+    const query = `SELECT * FROM mysql.${table} WHERE ${isAccount(name, columns)}`;
+    granted.set(table, await session.rows(query));
+  }
+  return parseAccount(user, (table) => granted.get(table) ?? []);
 }
 
 function isAccount({ user, host }: AccountName, [userColumn = '', hostColumn = '']: string[]) {

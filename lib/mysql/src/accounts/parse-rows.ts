@@ -12,18 +12,6 @@ import type {
 
 export type Row = Readonly<Record<string, unknown>>;
 
-/** Rows of one account, by table. */
-export interface AccountRows {
-  readonly user: Row;
-  readonly db: readonly Row[];
-  readonly tablesPriv: readonly Row[];
-  readonly columnsPriv: readonly Row[];
-  readonly procsPriv: readonly Row[];
-  readonly proxiesPriv: readonly Row[];
-  readonly globalGrants: readonly Row[];
-  readonly roleEdges: readonly Row[];
-}
-
 /** The tables of the schema `mysql` that hold an account's other rows. */
 export const ACCOUNT_TABLES = [
   'db',
@@ -35,24 +23,10 @@ export const ACCOUNT_TABLES = [
   'role_edges',
 ] as const;
 
-export function accountRows(
-  user: Row,
-  of: (table: (typeof ACCOUNT_TABLES)[number]) => readonly Row[],
-): AccountRows {
-  return {
-    user,
-    db: of('db'),
-    tablesPriv: of('tables_priv'),
-    columnsPriv: of('columns_priv'),
-    procsPriv: of('procs_priv'),
-    proxiesPriv: of('proxies_priv'),
-    globalGrants: of('global_grants'),
-    roleEdges: of('role_edges'),
-  };
-}
+/** The rows of one account in a table. */
+type RowsOf = (table: (typeof ACCOUNT_TABLES)[number]) => readonly Row[];
 
-export function parseAccount(rows: AccountRows): ObservedAccount {
-  const { user } = rows;
+export function parseAccount(user: Row, rowsOf: RowsOf = () => []): ObservedAccount {
   const attributes = record(user['User_attributes']);
   const locking = record(attributes['Password_locking']);
   const failedLogins = Number(locking['failed_login_attempts'] ?? 0);
@@ -71,7 +45,7 @@ export function parseAccount(rows: AccountRows): ObservedAccount {
       userConnections: Number(user['max_user_connections']),
     },
     ...((failedLogins !== 0 || days !== 0) && { lockout: { failedLogins, days } }),
-    grants: [...globalsOf(rows), ...restrictionsOf(attributes), ...scopedOf(rows)],
+    grants: [...globalsOf(user, rowsOf), ...restrictionsOf(attributes), ...scopedOf(rowsOf)],
   };
 }
 
@@ -124,20 +98,20 @@ function tlsOf(user: Row): AccountTls {
   }
 }
 
-function globalsOf({ user, globalGrants, roleEdges, proxiesPriv }: AccountRows): readonly Grant[] {
+function globalsOf(user: Row, rowsOf: RowsOf): readonly Grant[] {
   return [
     ...enabledGrants(user, { kind: 'global' }),
-    ...globalGrants.map((row) =>
+    ...rowsOf('global_grants').map((row) =>
       grantOn(
         { kind: 'dynamic', grantOption: isYes(row['WITH_GRANT_OPTION']) },
         textOf(row['PRIV']),
       ),
     ),
-    ...roleEdges.map((row) => {
+    ...rowsOf('role_edges').map((row) => {
       const role = { user: textOf(row['FROM_USER']), host: textOf(row['FROM_HOST']) };
       return grantOn({ kind: 'role', role }, 'ROLE');
     }),
-    ...proxiesPriv.map((row) => {
+    ...rowsOf('proxies_priv').map((row) => {
       const proxied = { user: textOf(row['Proxied_user']), host: textOf(row['Proxied_host']) };
       return grantOn({ kind: 'proxy', proxied }, 'PROXY');
     }),
@@ -153,25 +127,27 @@ function restrictionsOf(attributes: Row): readonly Grant[] {
   });
 }
 
-function scopedOf({ db, tablesPriv, columnsPriv, procsPriv }: AccountRows): readonly Grant[] {
+function scopedOf(rowsOf: RowsOf): readonly Grant[] {
   const tableOf = (row: Row): Scope => ({
     kind: 'table',
     schema: textOf(row['Db']),
     table: textOf(row['Table_name']),
   });
   return [
-    ...db.flatMap((row) => enabledGrants(row, { kind: 'schema', schema: textOf(row['Db']) })),
-    ...tablesPriv.flatMap((row) =>
+    ...rowsOf('db').flatMap((row) =>
+      enabledGrants(row, { kind: 'schema', schema: textOf(row['Db']) }),
+    ),
+    ...rowsOf('tables_priv').flatMap((row) =>
       setOf(row['Table_priv']).map((word) => grantOn(tableOf(row), word)),
     ),
-    ...columnsPriv.flatMap((row) =>
+    ...rowsOf('columns_priv').flatMap((row) =>
       setOf(row['Column_priv']).map((privilege) => ({
         scope: tableOf(row),
         privilege,
         column: textOf(row['Column_name']),
       })),
     ),
-    ...procsPriv.flatMap((row) =>
+    ...rowsOf('procs_priv').flatMap((row) =>
       setOf(row['Proc_priv']).map((word) =>
         grantOn(
           {

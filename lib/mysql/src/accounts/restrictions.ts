@@ -7,7 +7,7 @@ import { quote, quoteAccount } from '../client/quote.ts';
 import { restrictionsOf } from './desired-grants.ts';
 import { groupByScope, subtractGrants } from './grant-set.ts';
 import type { WriteSession } from './observe.ts';
-import { accountRows, parseAccount } from './parse-rows.ts';
+import { parseAccount } from './parse-rows.ts';
 import { PRIVILEGE_COLUMNS } from './privileges.ts';
 import { NO_LOGIN, renderStatement } from './render.ts';
 import type { AccountName, Grant } from './types.ts';
@@ -66,7 +66,7 @@ export async function planLostRestrictions(session: WriteSession): Promise<reado
   );
   const rows = await session.rows(`SELECT * ${FROM_ORDINARY} AND 'Y' IN (${columns.join()})`);
   return rows.flatMap((row) => {
-    const { name, grants } = parseAccount(accountRows(row, () => []));
+    const { name, grants } = parseAccount(row);
     const required = restrictionsOf(grants).filter(({ privilege }) => privilege !== 'SELECT');
     return render('revoke', name, subtractGrants(required, grants));
   });
