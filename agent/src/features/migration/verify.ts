@@ -1,7 +1,7 @@
 /** Compares the lead's rows with the source's, and records the outcome in the cluster log (M4). */
 import type { Comparison, MigrationSettings } from '@radondb/api/agent-protocol';
 import type { CompareMessage, MigrationInput } from '@radondb/migration/worker';
-import { anySignal } from '@radondb/runtime';
+import { anySignal, Turn } from '@radondb/runtime';
 import type { Compared, Verified } from '../../ha/core/migration.ts';
 import { startWorker } from '../../workers/start-worker.ts';
 import { differencesOf, progressOf } from './source/problems.ts';
@@ -36,7 +36,7 @@ export async function verify(
   const reportActivity = migration.activityReporter();
   const { epoch, source, schemas, load, begun, definitions } = request;
   let unsaved: Record<string, number> = {};
-  let saving: Promise<unknown> = Promise.resolve();
+  const saving = new Turn();
   const save = (result?: Verified): Promise<unknown> => {
     const propose = async (): Promise<void> => {
       const tables = unsaved;
@@ -46,10 +46,9 @@ export async function verify(
       const site = { kind: 'verified', epoch, verified, compared: { ...begun, tables } } as const;
       await cluster.propose({ kind: 'site', site }, { timeoutMs: PROPOSE_MS, signal });
     };
-    const saved = saving.then(propose);
+    const saved = saving.take(propose);
     // If progress cannot be saved, those tables are only compared again.
-    saving = saved.catch(() => {});
-    return result === undefined ? saving : saved;
+    return result === undefined ? saved.catch(() => {}) : saved;
   };
   const onMessage = (message: CompareMessage): void => {
     if ('equal' in message) Object.assign(unsaved, message.equal);

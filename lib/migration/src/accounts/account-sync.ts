@@ -10,7 +10,7 @@ import {
   renderStatement,
   type WriteSession,
 } from '@radondb/mysql/accounts';
-import { MysqlStatementError, quote, quoteAccount } from '@radondb/mysql/client';
+import { accountSql, MysqlStatementError, quote } from '@radondb/mysql/client';
 
 const TABLE = 'radondb.migrated_accounts';
 /** A grant names a column, table or routine that is newer than the copy. The cutover repeats it. */
@@ -41,7 +41,7 @@ export async function importAccounts(
   ) ENGINE=InnoDB COMMENT='the accounts that the migration has copied; dropped at the cutover'`);
   for (const account of accounts) {
     const record = (digest: string) =>
-      session.execute(`REPLACE INTO ${TABLE} VALUES (${quote(nameOf(account))}, '${digest}')`);
+      session.execute(`REPLACE INTO ${TABLE} VALUES (${quote(accountSql(account))}, '${digest}')`);
     await record('');
     try {
       for (const statement of statementsOf(account, namespace)) await session.execute(statement);
@@ -64,9 +64,9 @@ export function cutOverStatements(
   accounts: readonly SourceAccount[],
   namespace: string,
 ): readonly string[] {
-  const existing = new Set(accounts.map(nameOf));
+  const existing = new Set(accounts.map(accountSql));
   const dropped = [...imported.keys()].filter((name) => !existing.has(name));
-  const changed = accounts.filter((it) => imported.get(nameOf(it)) !== digestOf(it));
+  const changed = accounts.filter((it) => imported.get(accountSql(it)) !== digestOf(it));
   return [
     ...dropped.map((name) => `${DROP}${name}`),
     ...changed.flatMap((account) => statementsOf(account, namespace)),
@@ -113,11 +113,7 @@ export async function runCutOver(
 
 function statementsOf(account: SourceAccount, namespace: string): readonly string[] {
   const mark = JSON.stringify({ radondb: { owner: migratedOwner(namespace) } });
-  return [...account.statements, `ALTER USER ${nameOf(account)} ATTRIBUTE ${quote(mark)}`];
-}
-
-function nameOf({ user, host }: SourceAccount): string {
-  return quoteAccount(user, host);
+  return [...account.statements, `ALTER USER ${accountSql(account)} ATTRIBUTE ${quote(mark)}`];
 }
 
 function digestOf({ statements }: SourceAccount): string {

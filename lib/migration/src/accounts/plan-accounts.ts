@@ -11,7 +11,7 @@ import {
   groupByScope,
   renderStatement,
 } from '@radondb/mysql/accounts';
-import { quote, quoteAccount } from '@radondb/mysql/client';
+import { accountSql, quote } from '@radondb/mysql/client';
 import { inDependencyOrder, type SchemaSelection } from '@radondb/mysql/sql';
 import { isLocalRoot, isProviderUser } from '../provider.ts';
 import { type AccountNote, accountFindings } from './account-findings.ts';
@@ -70,7 +70,7 @@ export function planSourceAccounts(source: SourceAccounts, target: AccountTarget
       ...grantStatements(name, kept),
       ...roleStatements(account, granted),
       // Last, so that nobody logs in before the restrictions are in place.
-      ...(canLogIn && !account.locked ? [`ALTER USER ${sqlName(name)} ACCOUNT UNLOCK`] : []),
+      ...(canLogIn && !account.locked ? [`ALTER USER ${accountSql(name)} ACCOUNT UNLOCK`] : []),
     ];
     planned.set(accountKey(name), { ...name, statements });
   }
@@ -147,10 +147,10 @@ function createStatements(account: SourceAccount, canLogIn: boolean): string[] {
     ...(metadata === null ? [] : [`ATTRIBUTE ${quote(metadata)}`]),
   ];
   return [
-    `DROP USER IF EXISTS ${sqlName(name)}`,
-    `CREATE USER ${sqlName(name)} ${options.join(' ')}`,
+    `DROP USER IF EXISTS ${accountSql(name)}`,
+    `CREATE USER ${accountSql(name)} ${options.join(' ')}`,
     renderStatement({ do: 'alterUser', account: name, tls, limits }, 'shown'),
-    ...(account.expired ? [`ALTER USER ${sqlName(name)} PASSWORD EXPIRE`] : []),
+    ...(account.expired ? [`ALTER USER ${accountSql(name)} PASSWORD EXPIRE`] : []),
   ];
 }
 
@@ -179,15 +179,11 @@ function roleStatements({ name, defaultRoles }: SourceAccount, roles: readonly P
     defaultRoles.some((it) => accountKey(it) === accountKey(role)),
   );
   return [
-    `GRANT ${roles.map(sqlName).join(', ')} TO ${sqlName(name)} /* ${digest} */`,
-    `SET DEFAULT ROLE ${active.map(sqlName).join(', ') || 'NONE'} TO ${sqlName(name)}`,
+    `GRANT ${roles.map(accountSql).join(', ')} TO ${accountSql(name)} /* ${digest} */`,
+    `SET DEFAULT ROLE ${active.map(accountSql).join(', ') || 'NONE'} TO ${accountSql(name)}`,
   ];
 }
 
 function rolesOf(grants: readonly Grant[]): AccountName[] {
   return grants.flatMap(({ scope }) => (scope.kind === 'role' ? [scope.role] : []));
-}
-
-function sqlName({ user, host }: AccountName): string {
-  return quoteAccount(user, host);
 }

@@ -4,6 +4,7 @@
  */
 import type { ByteConnection } from '@radondb/mysql/client';
 import { textLiteral } from '@radondb/mysql/sql';
+import { Turn } from '@radondb/runtime';
 
 const CHECKPOINTS = 'radondb.copy_checkpoints';
 const CONDITIONS = 'radondb.copy_conditions';
@@ -88,7 +89,7 @@ export class Checkpoints {
   /** Each call of the result returns the list's next conditions, also to concurrent callers. */
   readConditions(list: number): (count: number) => Promise<string[]> {
     let last = '';
-    let queue: Promise<unknown> = Promise.resolve();
+    const turn = new Turn();
     const next = async (count: number): Promise<string[]> => {
       const after = `list = ${list} AND text > X'${Buffer.from(last).toString('hex')}'`;
       const query = `SELECT text FROM ${CONDITIONS} WHERE ${after} ORDER BY text LIMIT ${count}`;
@@ -96,10 +97,6 @@ export class Checkpoints {
       last = conditions.at(-1) ?? last;
       return conditions;
     };
-    return (count) => {
-      const conditions = queue.then(() => next(count));
-      queue = conditions.catch(() => {});
-      return conditions;
-    };
+    return (count) => turn.take(() => next(count));
   }
 }

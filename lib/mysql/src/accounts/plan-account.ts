@@ -3,6 +3,7 @@
  * the terms.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { AccountOwner, AccountProblem } from '@radondb/api';
 import { planBinlogWithdrawal } from './binlog-access.ts';
 import { GRANT_OPTION } from './desired-grants.ts';
@@ -237,8 +238,8 @@ function planOptions(
   if (password !== null)
     Object.assign(change, password, { mark: { ...change.mark, ...password.mark } });
   if (password !== null && desired.isHashed) change.isHashed = true;
-  if (!isEqual(desired.tls, before.tls)) change.tls = desired.tls;
-  if (!isEqual(desired.limits, before.limits)) change.limits = desired.limits;
+  if (!isDeepStrictEqual(desired.tls, before.tls)) change.tls = desired.tls;
+  if (!isDeepStrictEqual(desired.limits, before.limits)) change.limits = desired.limits;
   if (before.mark?.owner !== owner.name) change.mark = { ...change.mark, owner: owner.name };
   if (before.mark?.uid !== owner.uid) change.mark = { ...change.mark, uid: owner.uid };
   if (before.mark?.retained === true) change.mark = { ...change.mark, retained: null };
@@ -259,7 +260,7 @@ function planOptions(
 function lockoutChange({ lockout }: DesiredAccount, before: ObservedAccount) {
   if (lockout === undefined)
     return before.mark?.lockout ? { lockout: NO_LOCKOUT, mark: { lockout: null } } : {};
-  const isSet = before.mark?.lockout && isEqual(lockout, before.lockout ?? NO_LOCKOUT);
+  const isSet = before.mark?.lockout && isDeepStrictEqual(lockout, before.lockout ?? NO_LOCKOUT);
   return isSet ? {} : { lockout, mark: { lockout: true as const } };
 }
 
@@ -353,9 +354,4 @@ function statements(
 
 function isSame(a: AccountName, b: AccountName): boolean {
   return a.user === b.user && a.host === b.host;
-}
-
-function isEqual(a: object, b: object): boolean {
-  const entries = (value: object) => JSON.stringify(Object.entries(value).sort());
-  return entries(a) === entries(b);
 }

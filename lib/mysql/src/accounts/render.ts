@@ -6,9 +6,9 @@
  * GRANT are literal and a backslash would be part of the name.
  */
 import type { AccountLimits, AccountTls } from '@radondb/api';
-import { quote, quoteAccount } from '../client/quote.ts';
+import { accountSql, quote } from '../client/quote.ts';
 import { quoteName } from '../sql/names.ts';
-import type { AccountName, Lockout, MarkChange, Scope, Statement } from './types.ts';
+import type { Lockout, MarkChange, Scope, Statement } from './types.ts';
 
 /** Records the owner of each schema, because schemas have no attributes in MySQL. */
 export const CLAIMS_TABLE = 'radondb.schema_owner';
@@ -28,7 +28,7 @@ export function renderStatement(statement: Statement, secrets: 'shown' | 'masked
   switch (statement.do) {
     case 'createUser':
       return joined([
-        `CREATE USER ${account(statement.account)} ${identified(statement.password, secrets, statement.isHashed)}`,
+        `CREATE USER ${accountSql(statement.account)} ${identified(statement.password, secrets, statement.isHashed)}`,
         tlsClause(statement.tls),
         limitsClause(statement.limits),
         `${NO_PASSWORD_POLICY} ACCOUNT LOCK`,
@@ -36,7 +36,7 @@ export function renderStatement(statement: Statement, secrets: 'shown' | 'masked
       ]);
     case 'alterUser':
       return joined([
-        `ALTER USER ${account(statement.account)}`,
+        `ALTER USER ${accountSql(statement.account)}`,
         statement.password === undefined
           ? null
           : `${identified(statement.password.secret, secrets, statement.isHashed)}${statement.password.retainCurrent ? ' RETAIN CURRENT PASSWORD' : ''}`,
@@ -48,9 +48,9 @@ export function renderStatement(statement: Statement, secrets: 'shown' | 'masked
         statement.mark === undefined ? null : markClause(statement.mark, secrets),
       ]);
     case 'discardOldPassword':
-      return `ALTER USER ${account(statement.account)} DISCARD OLD PASSWORD`;
+      return `ALTER USER ${accountSql(statement.account)} DISCARD OLD PASSWORD`;
     case 'dropUser':
-      return `DROP USER ${account(statement.account)}`;
+      return `DROP USER ${accountSql(statement.account)}`;
     case 'changePolicy':
       return statement.sql;
     case 'grant':
@@ -83,9 +83,9 @@ export function renderStatement(statement: Statement, secrets: 'shown' | 'masked
 
 function renderGrant(statement: Extract<Statement, { do: 'grant' | 'revoke' }>): string {
   const { scope, grantOption } = statement;
-  const name = account(statement.account);
-  if (scope.kind === 'role') return `REVOKE ${account(scope.role)} FROM ${name}`;
-  if (scope.kind === 'proxy') return `REVOKE PROXY ON ${account(scope.proxied)} FROM ${name}`;
+  const name = accountSql(statement.account);
+  if (scope.kind === 'role') return `REVOKE ${accountSql(scope.role)} FROM ${name}`;
+  if (scope.kind === 'proxy') return `REVOKE PROXY ON ${accountSql(scope.proxied)} FROM ${name}`;
   const list = privilegeList(statement.privileges);
   if (statement.do === 'revoke') {
     const all = grantOption ? [...list, 'GRANT OPTION'] : list;
@@ -109,10 +109,6 @@ function charsetClause(wanted: {
     collation === null ? null : `COLLATE ${quote(collation)}`,
   ];
   return parts.every((part) => part === null) ? null : joined(parts);
-}
-
-function account({ user, host }: AccountName): string {
-  return quoteAccount(user, host);
 }
 
 function identified(secret: string, secrets: 'shown' | 'masked', isHashed = false): string {

@@ -5,7 +5,7 @@
  * (ADR 115). The session must not write to the binlog.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { quote, quoteAccount } from '../client/quote.ts';
+import { accountSql, quote } from '../client/quote.ts';
 import { type LoggedGrant, parseLoggedGrant } from './logged-grant.ts';
 import type { WriteSession } from './observe.ts';
 import { NO_LOGIN } from './render.ts';
@@ -79,8 +79,9 @@ export async function removeStandIns(
   await writable(async () => {
     for (const role of roles)
       if (await hasRole(session, grantor, role))
-        await session.rows(`REVOKE ${sqlOf(role)} FROM ${sqlOf(grantor)}`);
-    for (const account of accounts) await session.rows(`DROP USER IF EXISTS ${sqlOf(account)}`);
+        await session.rows(`REVOKE ${accountSql(role)} FROM ${accountSql(grantor)}`);
+    for (const account of accounts)
+      await session.rows(`DROP USER IF EXISTS ${accountSql(account)}`);
     await session.rows(record(null));
   });
 }
@@ -98,10 +99,10 @@ async function addStandIns(session: Reader, grant: LoggedGrant): Promise<void> {
     CREATE_GRANTOR,
     record({ grantor, accounts, roles }),
     ...accounts.flatMap((it) => [
-      `CREATE USER ${sqlOf(it)} ${NO_LOGIN} ACCOUNT LOCK`,
+      `CREATE USER ${accountSql(it)} ${NO_LOGIN} ACCOUNT LOCK`,
       ...restrictedGrant(it, privileges),
     ]),
-    ...roles.map((it) => `GRANT ${sqlOf(it)} TO ${sqlOf(grantor)}`),
+    ...roles.map((it) => `GRANT ${accountSql(it)} TO ${accountSql(grantor)}`),
   ])
     await session.rows(statement);
 }
@@ -154,8 +155,4 @@ function isAccount(prefix: string, { user, host }: AccountName): string {
 
 function record(standIns: StandIns | null): string {
   return `ALTER USER ${GRANTOR_SQL} ATTRIBUTE ${quote(JSON.stringify({ standIns }))}`;
-}
-
-function sqlOf({ user, host }: AccountName): string {
-  return quoteAccount(user, host);
 }

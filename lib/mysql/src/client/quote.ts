@@ -9,3 +9,13 @@ export function quote(value: string | number): string {
 export function quoteAccount(user: string, host: string): string {
   return `${quote(user)}@${quote(host)}`;
 }
+
+export function accountSql({
+  user,
+  host,
+}: {
+  readonly user: string;
+  readonly host: string;
+}): string {
+  return quoteAccount(user, host);
+}
