@@ -1,14 +1,6 @@
 /** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
 
-import type { Finding } from '@radondb/api';
-import type {
-  ArchiveReport,
-  BinlogEndpointReport,
-  InitSqlReport,
-  Load,
-  VolumeReport,
-  WarmthReport,
-} from '@radondb/api/agent-protocol';
+import type { Finding, MemberReport } from '@radondb/api';
 import type { Sessions } from '@radondb/mysql/client';
 import type { Disconnections } from '@radondb/proxy';
 import type { Clock, Logger, Task } from '@radondb/runtime';
@@ -31,17 +23,18 @@ export interface TaskMetric {
 }
 
 /** The fields of the member's report that background tasks fill. */
-export interface TaskReport {
-  readonly archive?: ArchiveReport;
-  readonly binlogEndpoint?: BinlogEndpointReport;
-  readonly initSql?: InitSqlReport;
-  readonly load?: Load;
-  readonly nextPasswordRead?: string;
-  readonly nextPasswordSet?: string;
-  readonly oomKilledAtMs?: number;
-  readonly volume?: VolumeReport;
-  readonly warmth?: WarmthReport;
-}
+export type TaskReport = Pick<
+  MemberReport,
+  | 'archive'
+  | 'binlogEndpoint'
+  | 'initSql'
+  | 'load'
+  | 'nextPasswordRead'
+  | 'nextPasswordSet'
+  | 'oomKilledAtMs'
+  | 'volume'
+  | 'warmth'
+>;
 
 /** Valid for one run. When the run ends, its connections, findings and gauges are removed. */
 export interface TaskContext {

@@ -1,7 +1,7 @@
 /** The endpoints through which the controller manages MysqlUser and MysqlDatabase objects. */
 import { Accounts, checkPassword, readMarkedAccounts } from '@radondb/mysql/accounts';
 import { requireOpenPrimary, staysReadOnly } from '../../ha/member/roles.ts';
-import { policyReaders } from '../../ha/member/site/policy-gaps.ts';
+import { lackingGtids, policyGaps } from '../../ha/member/site/policy-gaps.ts';
 import type { SiteContext } from '../../ha/member/site/state.ts';
 import { unprotectedMembers } from '../../ha/member/site/unprotected.ts';
 import { ownUsersOf } from '../../ha/mysqld/accounts/internal-accounts.ts';
@@ -15,7 +15,8 @@ export function accountHandlers(context: SiteContext): AgentHandlers {
     onSessionsEnded: (n) => context.disconnections.record('agent', 'AccessWithdrawn', n),
     isReadOnly: () => staysReadOnly(context),
     unprotected: () => unprotectedMembers(context),
-    ...policyReaders(context),
+    policyGaps: () => policyGaps(context),
+    lacking: (gtids) => lackingGtids(context, gtids),
     inheritsCollation: config.inheritsCollation === true,
     get applicationUser() {
       return credentials.application.user;

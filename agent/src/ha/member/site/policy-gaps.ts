@@ -5,6 +5,8 @@ import type { SiteContext } from './state.ts';
 
 const HEARD_MS = 5_000;
 
+type Context = Pick<SiteContext, 'clock' | 'cluster' | 'config' | 'health' | 'otherSite'>;
+
 export function ownPolicyGaps({
   cluster,
   health,
@@ -24,14 +26,8 @@ export function ownPolicyGaps({
 }
 
 /** The running members, and the other site, that have not executed `gtids`. */
-function lackingGtids(
-  {
-    cluster,
-    config,
-    health,
-    clock,
-    otherSite,
-  }: Pick<SiteContext, 'clock' | 'cluster' | 'config' | 'health' | 'otherSite'>,
+export function lackingGtids(
+  { cluster, config, health, clock, otherSite }: Context,
   gtids: string,
 ): readonly string[] {
   const wanted = parseGtidSet(gtids);
@@ -46,15 +42,7 @@ function lackingGtids(
   return typeof ofPeer === 'string' && lacks(ofPeer) ? [...own, 'the other site'] : own;
 }
 
-export function policyReaders(
-  context: Pick<SiteContext, 'clock' | 'cluster' | 'config' | 'health' | 'otherSite'>,
-): { policyGaps(): PolicyGaps; lacking(gtids: string): readonly string[] } {
-  return { policyGaps: () => policyGaps(context), lacking: (it) => lackingGtids(context, it) };
-}
-
-function policyGaps(
-  context: Pick<SiteContext, 'clock' | 'cluster' | 'config' | 'health' | 'otherSite'>,
-): PolicyGaps {
+export function policyGaps(context: Context): PolicyGaps {
   const own = ownPolicyGaps(context);
   if (context.config.sites === undefined) return own;
   const peer = context.otherSite.latest()?.status;

@@ -9,6 +9,7 @@ import {
 } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import { quoteName } from '@radondb/mysql/sql';
+import type { AgentCredentials } from '../../../config/agent-config.ts';
 
 /** Increase this when the grants below change, so that they are applied again. */
 const GRANTS_VERSION = 1;
@@ -26,13 +27,7 @@ interface Passwords {
   readonly secondary: string | undefined;
 }
 
-export interface ApplicationAccount {
-  readonly user: string;
-  readonly password: string;
-  readonly database: string | null;
-  readonly nextPassword?: string;
-  readonly previousPassword?: string;
-}
+export type ApplicationAccount = AgentCredentials['application'];
 
 export interface ApplicationState {
   /** The salted hash of the password that was applied last. */
