@@ -66,13 +66,18 @@ export function isSamePlace(one: Place | undefined, other: Place | undefined): b
   return locationOf(one) === locationOf(other);
 }
 
-/** The task that is still to be done, whether or not its Job runs. */
-export function taskOf({ metadata, spec, status = {} }: StoredBackup): BackupTask | null {
+/**
+ * The task that is still to be done, whether or not its Job runs. `postponed` is a verification that
+ * has stopped for another Job. It has no volume until it continues.
+ */
+export function taskOf(backup: StoredBackup): BackupTask | 'postponed' | null {
+  const { metadata, spec, status = {} } = backup;
   if (metadata.deletionTimestamp !== undefined) return 'delete';
   if (status.id === undefined && status.failure !== undefined) return null;
   if (status.id === undefined) return status.adopted === undefined ? 'backup' : 'find';
   const request = metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
-  const { verification } = status;
-  if (request !== '' && request !== verification?.request) return 'verify';
-  return spec.verify !== false && verification === undefined ? 'verify' : null;
+  const { verification, postponed, job, retry } = status;
+  const isRequested = request !== '' && request !== verification?.request;
+  if (!isRequested && (spec.verify === false || verification !== undefined)) return null;
+  return postponed?.task === 'verify' && (job ?? retry)?.task !== 'verify' ? 'postponed' : 'verify';
 }

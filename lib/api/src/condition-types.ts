@@ -95,6 +95,7 @@ export const CLUSTER_CONDITIONS = {
   BackupRecent: { healthy: 'True', metric: false },
   BackupCopied: { healthy: 'True', metric: false },
   RecoveryProven: { healthy: 'True', metric: false },
+  ChecksOnSchedule: { healthy: 'absent', metric: false },
   RetentionApplied: { healthy: 'absent', metric: false },
   // Sites
   EmptySiteUnsafe: { healthy: 'absent', metric: false },

@@ -29,7 +29,11 @@ test('only a crash during CHECK TABLE means damage', { skip }, async (t) => {
     const check = async (session) => {
       const pid = Number(await readFile(join(options.folder, 'mysqld.pid'), 'utf8'));
       let reports = 0;
-      for (;;) await checkTables(session, () => reports++ === 0 && process.kill(pid, signal));
+      for (;;)
+        await checkTables(
+          { session, others: [] },
+          () => reports++ === 0 && process.kill(pid, signal),
+        );
     };
     await assert.rejects(run(check, { loadsGrants: true }), { code }, signal);
   }

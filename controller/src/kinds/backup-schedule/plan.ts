@@ -66,7 +66,12 @@ export function planSchedule(seen: ScheduleObservation): SchedulePlan {
   const next = nextMs === null ? {} : { nextScheduleTime: new Date(nextMs).toISOString() };
   // However many times were missed, only the last of them is due.
   const dueMs = lastRunMs(spec, handledUntilMs(before, creationTimestamp, nowMs), nowMs);
-  const running = own.findLast(isRunning);
+  // A verification that has started stops for a backup, but not for a snapshot.
+  const yields =
+    !spec.snapshot && seen.backups.some(({ status }) => status?.job?.task === 'verify');
+  const running = own.findLast(
+    (it) => taskOf(it) === 'backup' || (taskOf(it) === 'verify' && !yields),
+  );
   if (dueMs === null) return { status: statusOf(verdictOf(own, next.nextScheduleTime), next) };
   const backup = newBackupAt(schedule, dueMs, own);
   if (running !== undefined && running.metadata.name !== backup.name) {
@@ -98,11 +103,6 @@ function newBackupAt(
   const isTaken =
     index >= 0 && own.slice(index).some(({ metadata }) => metadata.name < backup.name);
   return isTaken ? backupAt(schedule, dueMs + MINUTE_MS) : backup;
-}
-
-function isRunning(backup: StoredBackup): boolean {
-  const task = taskOf(backup);
-  return task === 'backup' || task === 'verify';
 }
 
 function backupAt({ metadata, spec }: BackupSchedule, dueMs: number) {

@@ -13,6 +13,7 @@ import { BACKUP_SCHEDULES, BACKUPS } from '@radondb/kube/resources';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { stamped } from '../stamped.ts';
 import { backupsOf } from '../stored-backups.ts';
+import { checksOnSchedule } from './postponed.ts';
 import { proofStatus } from './proof-status.ts';
 import {
   automaticBackupReason,
@@ -72,6 +73,7 @@ export class ClusterBackups {
     const added = [
       draft,
       ...retentionProblems(current, before),
+      ...checksOnSchedule(current, condition !== undefined),
       ...(condition ? [condition] : []),
     ].map((it) => stamped(it, before?.conditions, metadata.generation, now()));
     return { ...status, ...proof, conditions: [...(status.conditions ?? []), ...added] };

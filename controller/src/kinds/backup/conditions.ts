@@ -59,7 +59,7 @@ function verdictOf({ metadata, spec }: StoredBackup, status: BackupStatus): Verd
   if (verification?.outcome === 'Failed')
     return { state: 'stalled', reason: R.verificationFailed, message: verification.message };
   if (verification === undefined && spec.verify !== false)
-    return waiting(R.verifying, 'The backup is stored, and its verification starts next.');
+    return waiting(R.verifying, 'The backup is stored, and its verification waits for its turn.');
   const message = `The backup ${id} is stored. It has the data as of ${consistentAt}.`;
   return { state: 'ready', reason: R.completed, message };
 }

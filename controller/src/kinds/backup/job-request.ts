@@ -8,6 +8,7 @@ import type { JobInput } from './job.ts';
 import { isSearching } from './moved.ts';
 import type { BackupObservation } from './observation.ts';
 import { readOrigin } from './origin.ts';
+import { proofTurn } from './proof.ts';
 import { inCurrentTimeline } from './protection.ts';
 import { snapshotTask } from './snapshot-plan.ts';
 
@@ -40,8 +41,9 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
     return { kind: task, id, timelineEnded };
   }
   if (task === 'find') return cluster && findTask(backup);
+  const forProof = proofTurn(seen) !== 'none' && { forProof: true };
   if (task === 'verify')
-    return cluster && { kind: task, id, ...(isSnapshot(backup) && { isSnapshot: true }) };
+    return cluster && { kind: task, id, ...(isSnapshot(backup) ? { isSnapshot: true } : forProof) };
   const settings = cluster?.spec.backup;
   if (settings === undefined) return null;
   if (task === 'prove') return { kind: task, id };

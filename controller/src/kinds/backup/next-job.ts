@@ -13,6 +13,7 @@ import { housekeepingDigest, housekeepingDueMs } from './housekeeping.ts';
 import { describeResources, jobNameOf } from './job.ts';
 import { isSearchDue, searchOf } from './moved.ts';
 import type { BackupObservation } from './observation.ts';
+import { firstInLine, GRACE_SECONDS, secondsOfJob } from './postponed.ts';
 import { proofTurn } from './proof.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 import { whyNoStore, whyNotAvailable } from './source-cluster.ts';
@@ -28,12 +29,31 @@ export function planNextJob(
     const job = { name, task: 'find', request: '' } as const;
     return { status: { ...status, jobs, job, search: searchOf(seen) ?? '' } };
   }
-  const requested = taskOf(seen.backup);
+  const pending = taskOf(seen.backup);
+  if (pending === 'postponed' && !isTurnToVerify(seen)) return { status };
+  const requested = pending === 'postponed' ? 'verify' : pending;
   const task = requested ?? backgroundTask(seen);
   if (task === null || isBackingOff(seen, task)) return { status };
   const waiting = whyWait(seen, task);
   if (waiting !== null) return requested === null ? { status } : { status, waiting };
   return { status: withJob(seen, { ...status, jobs }, { name, task }) };
+}
+
+/** Whether the running verification or proof must stop for another Job. */
+export function mustYield(seen: BackupObservation): boolean {
+  const { status = {} } = seen.backup;
+  const task = seen.run.state === 'ended' ? undefined : status.job?.task;
+  if (task === 'prove') return proofTurn(seen) !== 'due';
+  const isLong = secondsOfJob(status, seen.nowMs) >= GRACE_SECONDS;
+  return task === 'verify' && isLong && !isTurnToVerify(seen);
+}
+
+/** A backup goes first, unless it is waiting for its cluster. */
+function isTurnToVerify(seen: BackupObservation): boolean {
+  const backup = seen.backups.find((it) => taskOf(it) === 'backup' && !isSnapshot(it));
+  if (backup && whyWait({ ...seen, backup, backups: [] }, 'backup') === null) return false;
+  const waiting = seen.backups.filter((it) => ['verify', 'postponed'].includes(taskOf(it) ?? ''));
+  return (firstInLine(waiting) ?? seen.backup).metadata.uid === seen.backup.metadata.uid;
 }
 
 /**
@@ -69,6 +89,7 @@ function withJob(
       task,
       request,
       ...(task === 'prove' && { resources: describeResources(cluster) }),
+      ...((task === 'verify' || task === 'prove') && { startedAt: at }),
     },
     ...((isCopy || task === 'retain') && { retention }),
   };

@@ -1,6 +1,7 @@
 /** How the result of a Job changes the status of its Backup. Pure. */
 import type { JobResult } from '@radondb/api/backup';
 import type { BackupStatus, BackupTask, ProofResult } from '@radondb/api/v1';
+import { secondsOfJob } from './postponed.ts';
 import { hasFailed, PROOF_REASONS } from './proof-status.ts';
 import { isPermanent } from './protection.ts';
 import { BACKUP_EVENT_REASONS as E } from './reasons.ts';
@@ -139,7 +140,7 @@ function retained(
   };
 }
 
-function verified(status: BackupStatus, result: Verification): Outcome {
+function verified({ postponed: _done, ...status }: BackupStatus, result: Verification): Outcome {
   const { outcome, message, request } = result;
   const earlier = status.verification;
   // Only a full verification can clear a backup that was found damaged.
@@ -155,7 +156,8 @@ function verified(status: BackupStatus, result: Verification): Outcome {
   };
 }
 
-function proved(status: BackupStatus, job: Job, result: ProofResult, at: string): Outcome {
+function proved(before: BackupStatus, job: Job, result: ProofResult, at: string): Outcome {
+  const { postponed: _done, ...status } = before;
   const { request, resources } = job;
   const { outcome, message: note } = result;
   const proof = { ...result, ...(resources && { resources }), at, request };
@@ -170,14 +172,17 @@ function proved(status: BackupStatus, job: Job, result: ProofResult, at: string)
   };
 }
 
-/** Withdraws the Job of a proof. That is not a failed attempt. */
-export function yielded(before: BackupStatus): Outcome {
+/** Withdraws the Job of a verification or proof. That is not a failed attempt. */
+export function yielded(before: BackupStatus, { task }: Job, nowMs: number): Outcome {
   const { job: _job, progress: _progress, retry: _retry, jobs = 0, ...status } = before;
-  const note = 'Stopped the proof, because another Job goes first or the cluster has changed';
+  const earlier = before.postponed?.task === task ? before.postponed.seconds : 0;
+  const postponed = { task, seconds: earlier + secondsOfJob(before, nowMs) };
+  const reason = task === 'prove' ? E.proofYielded : E.verificationYielded;
+  const note = 'Stopped the Job, because another Job goes first or the cluster has changed';
   // The Job with the last number may be kept for its log, but this one must be deleted.
   return {
-    status: { ...status, jobs: jobs + 1 },
-    events: [{ type: 'Normal', reason: E.proofYielded, note }],
+    status: { ...status, postponed, jobs: jobs + 1 },
+    events: [{ type: 'Normal', reason, note }],
   };
 }
 

@@ -19,7 +19,7 @@ import { housekeepingDueMs } from './housekeeping.ts';
 import type { JobInput } from './job.ts';
 import { jobRequest } from './job-request.ts';
 import { afterSearch, isSearchDue, isSearching } from './moved.ts';
-import { planNextJob, queuedAfter } from './next-job.ts';
+import { mustYield, planNextJob, queuedAfter } from './next-job.ts';
 import type { BackupObservation } from './observation.ts';
 import { type BackupEvent, isLoss, type Outcome, outcomeOf, yielded } from './outcome.ts';
 import { proofTurn } from './proof.ts';
@@ -63,8 +63,8 @@ export function planBackup(seen: BackupObservation): BackupPlan {
     const next = planNextJob(seen, idle);
     return write(next.status, next.waiting);
   }
-  if (mustCancelProof(seen)) {
-    const { status: next, events } = yielded(status);
+  if (mustYield(seen)) {
+    const { status: next, events } = yielded(status, job, nowMs);
     return { ...write(next), events };
   }
   if (isDeleted && job.task !== 'delete' && run.state !== 'ended') return write(idle);
@@ -106,12 +106,6 @@ function isSettled(seen: BackupObservation): boolean {
   const { backup } = seen;
   const isIdle = taskOf(backup) === null && backup.status?.job === undefined;
   return isIdle && proofTurn(seen) === 'none' && !isSearchDue(seen);
-}
-
-/** A recovery proof is cancelled when another task of the cluster is waiting. */
-function mustCancelProof(seen: BackupObservation): boolean {
-  const isProving = seen.backup.status?.job?.task === 'prove' && seen.run.state !== 'ended';
-  return isProving && proofTurn(seen) !== 'due';
 }
 
 /**

@@ -5,6 +5,7 @@
 import { seriesOf } from '@radondb/api';
 import { VERIFY_ANNOTATION } from '@radondb/api/v1';
 import { isUsable, type StoredBackup, taskOf } from '../stored-backups.ts';
+import { firstInLine } from './postponed.ts';
 import { currentBackups } from './protection.ts';
 import { isStandby, type SourceCluster } from './source-cluster.ts';
 
@@ -20,14 +21,14 @@ export interface ProofObservation {
   readonly backups: readonly StoredBackup[];
 }
 
-/** `waiting`: a backup, a verification or the proof of a newer Backup goes first. */
+/** `waiting`: a backup, a verification or the proof of another Backup goes first. */
 export function proofTurn(seen: ProofObservation): 'none' | 'waiting' | 'due' {
   const isOwn = ({ metadata }: StoredBackup): boolean => metadata.uid === seen.backup.metadata.uid;
   const backups = seen.backups.map((it) => (isOwn(it) ? seen.backup : it));
   const unproven = seen.cluster === null ? [] : unprovenAmong(seen.cluster, backups);
   if (!unproven.some(isOwn)) return 'none';
-  const isBusy = backups.some((it) => ['backup', 'verify'].includes(taskOf(it) ?? ''));
-  return !isBusy && unproven.at(-1) === seen.backup ? 'due' : 'waiting';
+  const isBusy = backups.some((it) => ['backup', 'verify', 'postponed'].includes(taskOf(it) ?? ''));
+  return !isBusy && firstInLine(unproven) === seen.backup ? 'due' : 'waiting';
 }
 
 function unprovenAmong(

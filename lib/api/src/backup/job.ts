@@ -87,6 +87,8 @@ const taskSchema = Type.Union([
     kind: Type.Literal('verify'),
     id: backupIdSchema,
     isSnapshot: Type.Optional(flag),
+    /** The content of the backup is recorded for its proof. */
+    forProof: Type.Optional(flag),
   }),
   /** Compares this backup with a restore of the previous one and the archive. */
   Type.Object({ kind: Type.Literal('prove'), id: backupIdSchema }),

@@ -206,8 +206,15 @@ const statusSchema = Type.Object(
           task: taskSchema,
           request: text('The value of the annotation radondb.com/verify when it started.'),
           resources: optionalText('CPU and memory of the Job, for a proof.'),
+          startedAt: optionalText('When a verification or proof started.'),
         },
         { description: 'The current Job.' },
+      ),
+    ),
+    postponed: Type.Optional(
+      Type.Object(
+        { task: taskSchema, seconds: Type.Integer({ description: 'How long it has run so far.' }) },
+        { description: 'A verification or proof that has stopped for another Job, until it ends.' },
       ),
     ),
     jobs: optionalCount('Number of Jobs so far.'),

@@ -30,7 +30,7 @@ export async function prepareCopy(
 ): Promise<{ gtids: string; version: string }> {
   const { signal } = options;
   const logStart = await logSize(logFileOf(place));
-  const args = ['--super-read-only=ON', '--performance-schema=OFF'];
+  const args = ['--super-read-only=ON', '--performance-schema=OFF', ...(options.args ?? [])];
   const facts = await withPrivateServer(place, { ...options, args }, async ({ sql, stop }) => {
     const what = `inspect the ${kind}`;
     const row = await sql.use({ what, deadlineMs: UNLIMITED_MS, signal }, async (session) => {

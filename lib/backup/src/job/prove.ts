@@ -1,6 +1,6 @@
 /**
  * The `prove` task: restores the previous backup, replays the archive up to a backup, and compares
- * the result with that backup. One folder serves both sides in turn.
+ * the result with that backup. If that backup must be read too, one folder serves both in turn.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,10 +19,12 @@ import { readRecords, updateChecks } from '../backups/records.ts';
 import { unpackBackup } from '../backups/unpack-backup.ts';
 import { recordFailure } from '../restore/failures.ts';
 import { withRestoredData } from '../restore/restore-data.ts';
+import { readObject } from '../store/store.ts';
 import { shortened } from './failure.ts';
 import type { Job } from './job.ts';
+import { withJournal } from './journal.ts';
 import { chooseBase, planReplay, skipped } from './prove-plan.ts';
-import { readSide, type Side } from './prove-read.ts';
+import { contentMark, readSide, type Side } from './prove-read.ts';
 import { OF_THE_ARCHIVE } from './verify.ts';
 
 /** Covers the longest archive interval, and the time that members have to fill a hole. */
@@ -97,13 +99,20 @@ async function restoreAndCompare(
     ).catch(recordFor(base));
     const restoreSeconds = Math.ceil((performance.now() - startMs) / 1_000);
     await forgetReplayFailures(job, pair);
-    const restored = await readSide(job, { place, folder, target, name: 'the restored data' });
-    const onProgress = (bytes: object): void => report({ phase: 'Downloading', ...bytes });
-    await unpackBackup(store, target, folder, { identities, signal, onProgress }).catch(
-      recordFor(target),
-    );
-    const stored = await readSide(job, { place, folder, target, name: `backup ${target.id}` });
-    const { outcome, message } = compare(pair, restored, stored);
+    const subject = { task: 'prove', backups: [target, base], identities } as const;
+    const { outcome, message } = await withJournal(job, subject, async (journal) => {
+      const side = { place, folder, target, journal };
+      const restored = await readSide(job, { ...side, name: 'the restored data' });
+      // The verification has read the target. A difference is always found in the data itself.
+      const mark = await readObject(store, contentMark(target, restored, identities), { signal });
+      const { failure } = await readBackup(store, timeline, target.id, { signal });
+      if (mark !== null && failure === null) return compare(pair, restored, restored);
+      const onProgress = (bytes: object): void => report({ phase: 'Downloading', ...bytes });
+      await unpackBackup(store, target, folder, { identities, signal, onProgress }).catch(
+        recordFor(target),
+      );
+      return compare(pair, restored, await readSide(job, side));
+    });
     const hint = outcome === 'Different' && assumed !== undefined ? `. ${assumed}` : '';
     return { outcome, message: message + hint, restoreSeconds };
   } finally {

@@ -77,10 +77,10 @@ export async function runTask(
     result.verification = await verifySnapshot(job, task.id, { place, keyDir, data });
     return;
   }
-  const verify = (id: string) =>
-    verifyBackup(job, id, { place, keyDir: storeMounts(process.env).keyDir });
+  const verify = (id: string, forProof = false) =>
+    verifyBackup(job, id, { place, forProof, keyDir: storeMounts(process.env).keyDir });
   if (task.kind === 'verify') {
-    result.verification = await verify(task.id);
+    result.verification = await verify(task.id, task.forProof);
     return;
   }
   const source = await pod.openSource(job.timeline.clusterId, log);

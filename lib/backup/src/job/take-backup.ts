@@ -11,8 +11,10 @@ import {
 import type { Workplace } from '@radondb/mysql/server';
 import { timeoutSignal } from '@radondb/runtime';
 import { listBackups } from '../backups/catalog.ts';
+import { listData } from '../backups/data-archive.ts';
 import { encrypterFor } from '../backups/encryption.ts';
 import { BackupError } from '../errors.ts';
+import { poolArgs } from '../restore/replay-size.ts';
 import { readObject } from '../store/store.ts';
 import { awaitDonor } from './await-donor.ts';
 import { backupTime } from './clocks.ts';
@@ -128,7 +130,9 @@ async function takeCopy(
   });
   const consistentAt = new Date(backupTime(job, donorMs)).toISOString();
   job.report({ phase: 'Preparing', message: 'Recovering the clone' });
-  const { gtids, version } = await prepareCopy(place, { folder, settings, signal });
+  const bytes = (await listData(folder)).reduce((sum, entry) => sum + entry.diskBytes, 0);
+  const args = poolArgs(await job.serverMemory?.(), bytes);
+  const { gtids, version } = await prepareCopy(place, { folder, settings, args, signal });
   return {
     formatVersion: BACKUP_FORMAT_VERSION,
     // B2: every clone has keys of its own.

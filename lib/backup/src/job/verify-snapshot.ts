@@ -42,12 +42,11 @@ export async function verifySnapshot(
   try {
     const options: RestoreOptions = {
       ...{ place, signal, report, serverMemory, folder: join(place.directory, VERIFY_FOLDER) },
+      onlyReads: true,
       identities: await readIdentities(parts.keyDir),
       unpackSnapshot: (target) => unpackSnapshot(data, backup, target),
     };
-    const tables = await withRestoredData(store, plan, options, ({ session }) =>
-      checkTables(session, report),
-    );
+    const tables = await withRestoredData(store, plan, options, (it) => checkTables(it, report));
     if (forks.length > 0) return verdict('ArchiveDamaged', `The snapshot is intact. ${forks[0]}`);
     if (!containsGtids(pruned, missing))
       return verdict('ArchiveDamaged', `The snapshot is intact, but the archive lacks ${missing}`);

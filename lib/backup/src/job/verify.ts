@@ -19,13 +19,16 @@ import { readIdentities } from '../backups/encryption.ts';
 import { withHold } from '../backups/hold.ts';
 import { asJson, markFailed } from '../backups/marks.ts';
 import { type Records, updateChecks } from '../backups/records.ts';
-import { checkDigests } from '../backups/unpack-backup.ts';
+import { checkDigests, unpackBackup } from '../backups/unpack-backup.ts';
 import { recordFailure } from '../restore/failures.ts';
 import { withRestoredData } from '../restore/restore-data.ts';
+import { putOrKeep } from '../store/store.ts';
 import { checkSegments, gapsAround, historyOf, periodAround } from './check-archive.ts';
 import { checkTables } from './check-tables.ts';
 import { mayContinue, shortened } from './failure.ts';
 import type { Job } from './job.ts';
+import { withJournal } from './journal.ts';
+import { contentMark, readSide } from './prove-read.ts';
 
 export type Verification = NonNullable<JobResult['verification']>;
 
@@ -40,16 +43,22 @@ export const OF_THE_BACKUP = [
 ];
 export const OF_THE_ARCHIVE = ['ReplayFailed', 'ArchiveDamaged', 'ARCHIVE_DAMAGED'];
 
+interface Options {
+  readonly place: Workplace;
+  /** A proof follows, which need not read the backup again if its content has been recorded. */
+  readonly forProof?: boolean | undefined;
+}
+
 export async function verifyBackup(
   job: Job,
   id: string,
-  { place, keyDir }: { readonly place: Workplace; readonly keyDir: string | undefined },
+  { keyDir, ...options }: Options & { readonly keyDir: string | undefined },
 ): Promise<Verification> {
   const { store, timeline, signal } = job;
   try {
     const backup = await readBackup(store, timeline, id, { signal });
     const identities = await readIdentities(keyDir);
-    return await withHold(store, backup.manifest, () => check(job, backup, place, identities));
+    return await withHold(store, backup.manifest, () => check(job, backup, options, identities));
   } catch (error) {
     signal.throwIfAborted();
     const [code, message] = [codeOf(error), messageOf(error)];
@@ -77,7 +86,7 @@ export function verdict(outcome: Verification['outcome'], message: string): Veri
 async function check(
   job: Job,
   { manifest, verified, failure }: StoredBackup,
-  place: Workplace,
+  options: Options,
   identities: readonly string[],
 ): Promise<Verification> {
   const { store, timeline, signal, report } = job;
@@ -93,11 +102,9 @@ async function check(
   const { segments, problems } = await checkSegments(job, identities, reader.index(timeline));
   const period = periodAround(await reader.own(timeline), manifest);
   const { content, forks } = historyOf(await reader.within(timeline, period), manifest);
-  const { gtids, tables, assumed } = await restoreAndCheck(
-    job,
-    { manifest, content },
-    place,
-    identities,
+  const subject = { task: 'verify', backups: [manifest], identities } as const;
+  const { gtids, tables, assumed } = await withJournal(job, subject, (journal) =>
+    restoreAndCheck(job, { manifest, content }, { ...options, identities }, journal),
   );
   const folder = backupFolder(timeline, manifest.id);
   // B2: the record of the first verification is not replaced.
@@ -123,21 +130,34 @@ async function check(
 }
 
 async function restoreAndCheck(
-  { store, signal, report, serverMemory }: Job,
+  job: Job,
   { manifest, content }: { readonly manifest: BackupManifest; readonly content: TimelineContent },
-  place: Workplace,
-  identities: readonly string[],
+  { place, forProof, identities }: Options & { readonly identities: readonly string[] },
+  journal: Map<string, string>,
 ): Promise<{ gtids: GtidSet; tables: number; assumed: string | undefined }> {
+  const { store, signal, report, serverMemory } = job;
   const folder = join(place.directory, VERIFY_FOLDER);
   const { spans } = followArchive(parseGtidSet(manifest.gtids), content.archive);
   const plan = { backup: manifest, spans, point: { kind: 'archive-end' } } as const;
   const options = { place, folder, identities, signal, report, serverMemory, onlyReads: true };
+  const onUnpacked = async (): Promise<void> => {
+    // The first backup has no proof.
+    if (forProof !== true || content.backups.length === 1) return;
+    try {
+      const side = await readSide(job, { place, folder, target: manifest, journal });
+      await putOrKeep(store, contentMark(manifest, side, identities), new Uint8Array(), { signal });
+    } catch (error) {
+      signal.throwIfAborted();
+      // This is no verdict. The checks get fresh files, and the proof reads the backup itself.
+      report({ phase: 'Downloading', message: shortened(messageOf(error)) });
+      await unpackBackup(store, manifest, folder, { identities, signal });
+    }
+  };
   let keepsFolder = false;
   try {
-    return await withRestoredData(store, plan, options, async ({ session, gtids, assumed }) => ({
-      gtids,
-      assumed,
-      tables: await checkTables(session, report),
+    return await withRestoredData(store, plan, { ...options, onUnpacked }, async (server) => ({
+      ...server,
+      tables: await checkTables(server, report, journal),
     }));
   } catch (error) {
     keepsFolder = mayContinue(error, signal);

@@ -31,7 +31,7 @@ import {
   replayMyCnf,
   settingArgs,
 } from './replay-settings.ts';
-import { sizeReplay } from './replay-size.ts';
+import { countReaders, sizeReplay } from './replay-size.ts';
 
 /** The transactions that a crash loses are replayed again. */
 const REPLAY_ARGS = [
@@ -68,6 +68,8 @@ export interface ReplayServerOptions {
   readonly ignoreConflicts?: boolean | undefined;
   /** The bytes that the server may use, asked just before it starts. By default it is small. */
   readonly serverMemory?: (() => Promise<number | undefined>) | undefined;
+  /** The work reads all tables and changes nothing. It gets several sessions. */
+  readonly onlyReads?: boolean;
   /** This much of the volume must stay free. */
   readonly reserveBytes?: number;
   readonly signal: AbortSignal;
@@ -80,6 +82,8 @@ export type Planned = Pick<RestorePlan, 'backup' | 'spans' | 'point'>;
 export interface RestoredServer extends Replayed {
   /** It has every privilege, whatever has become of the accounts. */
   readonly session: Session;
+  /** More such sessions, with `onlyReads`. */
+  readonly others: readonly Session[];
   /** A warning, if the settings of the replay had to be assumed and could matter. */
   readonly assumed: string | undefined;
 }
@@ -137,19 +141,20 @@ export async function replay<T>(
   let isContinued = run.start === 'resumed';
   let isAssumed = isContinued && !('default_time_zone' in backup.mysql.settings);
 
-  const finish = async (server: ReplayServer, session: Session, replayed: Replayed): Promise<T> => {
-    requireExactly(replayed.gtids, await executedGtids(server));
+  const finish = async (server: ReplayServer, done: Omit<RestoredServer, 'assumed'>) => {
+    const { session, gtids, transactions } = done;
+    requireExactly(gtids, await executedGtids(server));
     if (hasLoaded && backup.snapshot === undefined && (await hasOwnHashFunction(session)))
       throw new CurableError(new RestoreError('ReplayFailed', 'MD5() was replaced'), 'unhashed');
-    const isWarned = isAssumed && replayed.transactions > 0;
+    const isWarned = isAssumed && transactions > 0;
     const others = run.start === 'second' ? guess.first : guess.ofSpec;
     const warning = isWarned ? await describeAssumed(session, assumed, others) : undefined;
-    const result = await work({ ...replayed, session, assumed: warning });
-    requireExactly(replayed.gtids, await executedGtids(server));
+    const result = await work({ ...done, assumed: warning });
+    requireExactly(gtids, await executedGtids(server));
     return result;
   };
   /** Resolves to null if the server must be started again with other settings. */
-  const restore = async (session: Session): Promise<{ result: T } | null> => {
+  const restore = async (session: Session, others: Session[]): Promise<{ result: T } | null> => {
     const server = {
       dataFolder: options.folder,
       isPrivate: true,
@@ -171,7 +176,8 @@ export async function replay<T>(
         },
       );
       isContinued = true;
-      if (!replayed.endsAtSettings) return { result: await finish(server, session, replayed) };
+      if (!replayed.endsAtSettings)
+        return { result: await finish(server, { ...replayed, session, others }) };
     }
   };
   try {
@@ -187,18 +193,24 @@ export async function replay<T>(
 
 async function withServer<T>(
   { backup }: Planned,
-  { place, folder, signal }: ReplayServerOptions,
+  { place, folder, signal, onlyReads }: ReplayServerOptions,
   own: { settings: ReplaySettings; args: readonly string[]; optionFile: string },
-  work: (session: Session) => Promise<T>,
+  work: (session: Session, others: Session[]) => Promise<T>,
 ): Promise<T> {
   const { settings, optionFile } = own;
   const args = [...settingArgs(settings), ...own.args];
   const start = { folder, settings: backup.mysql.settings, args, optionFile, signal };
+  const count = onlyReads ? countReaders(availableParallelism()) : 1;
   return await withPrivateServer(
     { ...place, env: { TZ: settings['TZ'] } },
     { ...start, hasBinlog: false, loadsGrants: true },
     async ({ sql, stop }) => {
-      const result = await sql.use({ what: 'restore', deadlineMs: UNLIMITED_MS, signal }, work);
+      // All sessions log in first, because the replay can change the grant tables.
+      const open = (others: Session[]): Promise<T> =>
+        sql.use({ what: 'restore', deadlineMs: UNLIMITED_MS, signal }, (session) =>
+          others.length + 1 < count ? open([...others, session]) : work(session, others),
+        );
+      const result = await open([]);
       await stop();
       return result;
     },
@@ -258,6 +270,7 @@ async function serverArgs(
     processors: availableParallelism(),
     archiveBytes: bytesTotal,
     dataBytes: backup.data.diskBytes,
+    readsAll: options.onlyReads,
   });
   options.report({ phase: 'Replaying', bytesDone: 0, bytesTotal });
   return [

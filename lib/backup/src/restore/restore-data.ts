@@ -29,8 +29,8 @@ const STARTS_AGAIN = ['ReplayFailed', 'BackupDamaged', 'MYSQLD_START', 'MYSQL_ST
 export interface RestoreOptions extends SnapshotOptions, ReplayServerOptions {
   /** A member's my.cnf, for a timeline that has not recorded its spec. */
   readonly myCnf?: string | undefined;
-  /** The work changes nothing, so an interruption of it does not repeat the restore. */
-  readonly onlyReads?: boolean;
+  /** Reads the backup before the replay, and must leave it as a cleanly stopped server does. */
+  readonly onUnpacked?: (() => Promise<void>) | undefined;
 }
 
 /**
@@ -50,7 +50,7 @@ export async function withRestoredData<T>(
   let isReplayed = false;
   const finish = async (server: RestoredServer): Promise<T> => {
     isReplayed = true;
-    // What `work` changes has no GTID.
+    // What `work` changes has no GTID. After mere reads, the next attempt keeps the restore.
     if (options.onlyReads !== true) await checkpoint.remove();
     return await work(server);
   };
@@ -79,6 +79,7 @@ export async function withRestoredData<T>(
         onProgress: (bytes) => report({ phase: 'Downloading', ...bytes }),
       });
     } else await fillFromSnapshot(backup, options);
+    await options.onUnpacked?.();
     await checkpoint.create();
     return await replay({ ...run, start }, options, finish);
   };

@@ -5,7 +5,7 @@ import { hasReservedPrefix } from '@radondb/api/v1';
 import { messageOf, nameList } from '@radondb/runtime';
 import { type ByteConnection, SqlError } from '../client/connection.ts';
 import { printable } from '../sql/names.ts';
-import { displayName, readTables } from './catalog.ts';
+import { displayName, readTables, type Table } from './catalog.ts';
 import { partKey, partOf, readDefinitions } from './definitions.ts';
 import {
   countMisses,
@@ -14,7 +14,8 @@ import {
   readComputingMode,
 } from './index-probe.ts';
 import { RowHash } from './row-hash.ts';
-import { fromByKey, type TableScan } from './table-scan.ts';
+import { fromByKey, TableScan } from './table-scan.ts';
+import { divideTable } from './table-sections.ts';
 import { TableWalk } from './table-walk.ts';
 
 /** A digest for each `partKey`. */
@@ -35,55 +36,92 @@ const GRANT_TABLES = [
 /** Each server fills these in by itself. */
 const LOCAL_COLUMNS = ['timestamp', 'grantor', 'password_last_changed'];
 
+/** A part of a table, which `TableWalk` takes for a table. */
+interface Section extends Table {
+  readonly id: string;
+  readonly scan: TableScan;
+  readonly isLast: boolean;
+  /** The count and hash of each range, and the faults of each index in it. */
+  readonly found: [part: string, count: string, sum: string][];
+}
+
 /**
  * The definitions of all user schemas, and the rows of their InnoDB tables. For an index on a
  * virtual column or an expression, it has the number of entries that do not match the rows.
  * @param readers from `openReader`, one for each thread
  * @param atMs decides which events are about to expire, so it must be the same for both servers
+ * @param journal gets the result of each section of a table. A section that it has is not read.
  */
 export async function fingerprintData(
   readers: readonly [ByteConnection, ...ByteConnection[]],
   atMs: number,
   onProgress: (progress: TableProgress) => void,
+  { journal, side } = { journal: new Map<string, string>(), side: '' },
 ): Promise<{ fingerprint: Fingerprint; tables: number; rows: number }> {
   const [first] = readers;
   await first.run(`SET timestamp = ${Math.floor(atMs / 1_000)}`);
   const scope = { isSameSeries: true, includes: () => true };
   const fingerprint = await readDefinitions(first, scope, 'target');
   const tables = (await readTables(first)).filter(({ engine }) => engine === 'InnoDB');
-  // A sum does not depend on where the ranges end.
-  const sums = new Map<TableScan, bigint>();
   const mode = await readComputingMode(first);
-  const faults = new Map<string, number>();
-  const addRange = async (reader: ByteConnection, scan: TableScan): Promise<void> => {
-    const { table } = scan;
-    const { condition, rest } = (await scan.next(reader, RANGE_BYTES)) ?? {};
-    if (condition === undefined) return;
-    const range = `${fromByKey(table, table)} WHERE ${condition}`;
-    const rowHash = new RowHash(table, { hasMysql57: false, ignoresJsonTypes: true });
-    const [[count = '', sum = ''] = []] = await reader.rows(rowHash.total(range));
-    scan.rows += Number(count);
-    sums.set(scan, (sums.get(scan) ?? 0n) + BigInt(sum));
-    for (const index of await readComputedIndexes(reader, table)) {
-      const probe = { table, condition, mode };
-      const misses = count === '0' ? 0 : await countMisses(reader, probe, index).catch(uncountable);
-      const surplus = rest === 'FALSE' ? await countSurplus(reader, table, index) : 0;
-      const key = partKey({ ...table, kind: 'table', part: `index ${index.name}` });
-      faults.set(key, (faults.get(key) ?? 0) + (misses ?? 0) + surplus);
+  const sections: Section[] = [];
+  for (const table of tables) {
+    const bounds = await divideTable(first, table);
+    const share = {
+      ...table,
+      bytes: table.bytes / bounds.length,
+      rows: table.rows / bounds.length,
+    };
+    for (const { rest, within } of bounds) {
+      // The ID has the query, so a result is never used with another hash function.
+      const id = hash('sha256', side + hashQuery(table, `${rest} ${within}`), 'base64');
+      const scan = new TableScan(table, { rest, within });
+      sections.push({ ...share, id, scan, isLast: within === 'TRUE', found: [] });
     }
-  };
+  }
   const visitors = readers.map((reader) => ({
-    visit: (scan: TableScan) =>
-      addRange(reader, scan).catch((cause: unknown) => {
-        throw new Error(`Cannot read ${displayName(scan.table)}: ${messageOf(cause)}`, { cause });
+    visit: (walked: TableScan) =>
+      addRange(reader, walked, mode).catch((cause: unknown) => {
+        throw new Error(`Cannot read ${displayName(walked.table)}: ${messageOf(cause)}`, { cause });
       }),
+    async finish({ table }: TableScan): Promise<void> {
+      journal.set((table as Section).id, JSON.stringify((table as Section).found));
+    },
   }));
-  const walk = new TableWalk(tables);
-  await walk.run(visitors, onProgress);
-  for (const [{ table, rows }, sum] of sums)
-    fingerprint.set(partKey({ ...table, kind: 'table', part: 'rows' }), `${rows} ${sum}`);
-  for (const [key, count] of faults) fingerprint.set(key, `${fingerprint.get(key)} ${count}`);
-  return { fingerprint, tables: tables.length, rows: walk.progress().rows };
+  await new TableWalk(sections.filter(({ id }) => !journal.has(id))).run(visitors, onProgress);
+  // A sum does not depend on where the ranges end.
+  const sums = new Map<string, readonly [count: number, sum: bigint]>();
+  let rows = 0;
+  for (const { id, schema, name } of sections)
+    for (const [part, count, sum] of JSON.parse(journal.get(id) ?? '') as Section['found']) {
+      const key = partKey({ schema, name, kind: 'table', part });
+      const [counted, summed] = sums.get(key) ?? [0, 0n];
+      sums.set(key, [counted + Number(count), summed + BigInt(sum)]);
+      if (part === 'rows') rows += Number(count);
+    }
+  for (const [key, sum] of sums) fingerprint.set(key, `${fingerprint.get(key) ?? ''} ${sum}`);
+  return { fingerprint, tables: tables.length, rows };
+}
+
+function hashQuery(table: Table, condition: string): string {
+  const rowHash = new RowHash(table, { hasMysql57: false, ignoresJsonTypes: true });
+  return rowHash.total(`${fromByKey(table, table)} WHERE ${condition}`);
+}
+
+async function addRange(reader: ByteConnection, walked: TableScan, mode: string): Promise<void> {
+  const table = walked.table as Section;
+  const { condition, rest } = (await table.scan.next(reader, RANGE_BYTES)) ?? {};
+  walked.isExhausted = table.scan.isExhausted;
+  if (condition === undefined) return;
+  const [[count = '', sum = ''] = []] = await reader.rows(hashQuery(table, condition));
+  walked.rows += Number(count);
+  table.found.push(['rows', count, sum]);
+  for (const index of await readComputedIndexes(reader, table)) {
+    const probe = { table, condition, mode };
+    const misses = count === '0' ? 0 : await countMisses(reader, probe, index).catch(uncountable);
+    const surplus = table.isLast && rest === 'FALSE' ? await countSurplus(reader, table, index) : 0;
+    table.found.push([`index ${index.name}`, String((misses ?? 0) + surplus), '0']);
+  }
 }
 
 /** An expression can fail outside the SQL mode of its writer. The sum then ignores all other ranges. */

@@ -7867,6 +7867,29 @@ spec:
                     resources:
                       type: string
                       description: CPU and memory of the Job, for a proof.
+                    startedAt:
+                      type: string
+                      description: When a verification or proof started.
+                postponed:
+                  type: object
+                  required:
+                    - task
+                    - seconds
+                  description: A verification or proof that has stopped for another Job, until it ends.
+                  properties:
+                    task:
+                      enum:
+                        - backup
+                        - verify
+                        - delete
+                        - retain
+                        - find
+                        - prove
+                      type: string
+                      description: What the Job does.
+                    seconds:
+                      type: integer
+                      description: How long it has run so far.
                 jobs:
                   type: integer
                   description: Number of Jobs so far.
