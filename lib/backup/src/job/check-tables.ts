@@ -10,10 +10,7 @@ import type { Report } from './progress.ts';
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES
   WHERE TABLE_TYPE = 'BASE TABLE' AND ENGINE = 'InnoDB' ORDER BY DATA_LENGTH + INDEX_LENGTH DESC, 1, 2`;
 
-/**
- * Runs CHECK TABLE on every table that the journal lacks, and counts all tables.
- * @throws BackupError BackupDamaged, while the other sessions may still be busy
- */
+/** Checks the tables that the journal lacks, and counts all. @throws BackupError BackupDamaged */
 export async function checkTables(
   { session: first, others }: Pick<RestoredServer, 'session' | 'others'>,
   report: Report,

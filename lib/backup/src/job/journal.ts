@@ -46,7 +46,7 @@ export async function withJournal<T>(
     await store.put(key, content, { signal: timeoutSignal(REQUEST_MS) });
     savedParts += added.length;
   };
-  using _timer = setInterval(() => save().catch(() => {}), SAVE_EVERY_MS);
+  using _timer = setInterval(() => void save().catch(() => {}), SAVE_EVERY_MS);
   let isInterrupted = false;
   try {
     return await work(journal);
