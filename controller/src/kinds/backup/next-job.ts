@@ -30,7 +30,9 @@ export function planNextJob(
     return { status: { ...status, jobs, job, search: searchOf(seen) ?? '' } };
   }
   const pending = taskOf(seen.backup);
-  if (pending === 'postponed' && !isTurnToVerify(seen)) return { status };
+  // A new verification holds a volume, so it runs, or is postponed too, before this one continues.
+  const isNext = () => isTurnToVerify(seen) && !seen.backups.some((it) => taskOf(it) === 'verify');
+  if (pending === 'postponed' && !isNext()) return { status };
   const requested = pending === 'postponed' ? 'verify' : pending;
   const task = requested ?? backgroundTask(seen);
   if (task === null || isBackingOff(seen, task)) return { status };

@@ -45,10 +45,7 @@ export function planBackup(seen: BackupObservation): BackupPlan {
   const hasFinalizer = metadata.finalizers?.includes(BACKUP_FINALIZER) === true;
   const isDeleted = metadata.deletionTimestamp !== undefined;
   if (isDeleted && !hasFinalizer) return { do: 'nothing' };
-  // The result of a Job that has just ended may name a stored backup.
-  const mayBeStored = status.id !== undefined || run.state === 'ended';
-  const needsFinalizer =
-    spec.reclaimPolicy === 'Delete' && (!isDeleted || (mayBeStored && !seen.isNamespaceDeleted));
+  const needsFinalizer = spec.reclaimPolicy === 'Delete' && (!isDeleted || mayHaveData(seen));
   if (hasFinalizer !== needsFinalizer) return { do: 'set-finalizer', present: needsFinalizer };
 
   const write = (next: BackupStatus, waiting: Verdict<string> | null = null) => ({
@@ -85,6 +82,11 @@ export function planBackup(seen: BackupObservation): BackupPlan {
       return isGone ? { do: 'set-finalizer', present: false } : { ...write(next), events };
     }
   }
+}
+
+/** The result of a Job that has just ended may name a stored backup. */
+function mayHaveData({ backup, run, isNamespaceDeleted }: BackupObservation): boolean {
+  return (backup.status?.id !== undefined || run.state === 'ended') && !isNamespaceDeleted;
 }
 
 function outcomeOfJob(
