@@ -7,10 +7,7 @@ import { fromByKey, rangeKey, TableScan } from './table-scan.ts';
 const MIN_SECTION_BYTES = 16 * 1024 ** 2;
 const MAX_SECTIONS = 256;
 
-/**
- * Returns the options of each scan. Only the last has `within: 'TRUE'`. Each section ends at a row
- * that follows the previous section, so every row is in exactly one.
- */
+/** The options of each scan. The bounds are ascending rows, so each row is in exactly one section. */
 export async function divideTable(reader: ByteConnection, table: Table) {
   const sections: { readonly rest: string; readonly within: string }[] = [];
   let rest = 'TRUE';
