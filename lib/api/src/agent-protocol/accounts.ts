@@ -20,7 +20,7 @@ const timeoutMs = Type.Number({
   exclusiveMinimum: 0,
   'x-radondb-message': 'must be more than 0 milliseconds',
 });
-const policy = Type.Union([Type.Literal('drop'), Type.Literal('retain')]);
+const policy = Type.Enum(['drop', 'retain']);
 
 /**
  * Privileges on one schema or table. MySQL stores one grant option for each of these, so all grants
@@ -41,7 +41,7 @@ export type AccountGrant = Infer<typeof grantSchema>;
 
 /** MySQL's REQUIRE clause. `ssl` requires encryption, and `x509` a trusted client certificate. */
 const tlsSchema = Type.Object({
-  require: Type.Union([Type.Literal('none'), Type.Literal('ssl'), Type.Literal('x509')]),
+  require: Type.Enum(['none', 'ssl', 'x509']),
   /** With `x509`: the certificate's issuer, exactly; null: any. */
   issuer: textOrNull,
   /** With `x509`: the certificate's subject, exactly; null: any. */
@@ -197,12 +197,7 @@ export type AccountsRequest =
  * - `FAILED`: MySQL rejected a statement. The rest was applied.
  */
 const problemSchema = Type.Object({
-  code: Type.Union([
-    Type.Literal('REFUSED'),
-    Type.Literal('CONFLICT'),
-    Type.Literal('WAITING'),
-    Type.Literal('FAILED'),
-  ]),
+  code: Type.Enum(['REFUSED', 'CONFLICT', 'WAITING', 'FAILED']),
   /** The request's field, as in `grants[0].privileges`; '' when there is none. */
   field: text,
   message: text,

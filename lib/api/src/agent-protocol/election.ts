@@ -17,13 +17,7 @@ const memberHealthSchema = Type.Object({
   idleSessionsLeave: Type.Optional(flag),
   /** Its lease has expired, and mysqld is paused with the sessions intact. */
   paused: Type.Optional(flag),
-  mysqld: Type.Union([
-    Type.Literal('up'),
-    Type.Literal('starting'),
-    Type.Literal('exited'),
-    Type.Literal('hung'),
-    Type.Literal('down'),
-  ]),
+  mysqld: Type.Enum(['up', 'starting', 'exited', 'hung', 'down']),
   /** Whether it could become primary. */
   candidate: flag,
   why: text,
@@ -77,11 +71,11 @@ const memberHealthSchema = Type.Object({
   /** The median or the last duration of a sync on its volume, whichever is longer, rounded up. */
   syncMs: Type.Optional(count),
   /** A sync on its volume is overdue, or the volume has failed its write check. */
-  disk: Type.Optional(Type.Union([Type.Literal('waiting'), Type.Literal('failed')])),
+  disk: Type.Optional(Type.Enum(['waiting', 'failed'])),
   /** Its disk is full, it is shutting down, or it is amnesiac. */
   impaired: Type.Optional(flag),
   /** Its receiver cannot connect to the primary. `all`: no other voter's mysqld answers it either. */
-  cutOff: Type.Optional(Type.Union([Type.Literal('primary'), Type.Literal('all')])),
+  cutOff: Type.Optional(Type.Enum(['primary', 'all'])),
   /** While `mysqld` is `hung`: for how long, including the time that it took to detect that. */
   hungForMs: Type.Optional(count),
   /** It is the primary, and has accepted no writes for this long. */
@@ -129,7 +123,7 @@ const promiseAnswerSchema = Type.Object({
    */
   lastPrimaryEpoch: countOrNull,
   /** `files`: mysqld is down, so the sets were read from its files. */
-  source: Type.Union([Type.Literal('live'), Type.Literal('files')]),
+  source: Type.Enum(['live', 'files']),
   candidate: flag,
   /** Why it is not a candidate. */
   reason: textOrNull,

@@ -29,7 +29,7 @@ export const parseEventsAnswer: (value: unknown) => EventsAnswer = makeParser(
       Type.Object({
         schema: text,
         name: text,
-        status: Type.Union([Type.Literal('ENABLED'), Type.Literal('DISABLED')]),
+        status: Type.Enum(['ENABLED', 'DISABLED']),
         alteredAt: count,
       }),
     ),

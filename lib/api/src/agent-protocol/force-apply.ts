@@ -4,19 +4,13 @@ import { type Infer, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
 /** Allows a replica, if it is elected, to apply its relay log in spite of row conflicts. */
-export interface ForceApplyRequest {
-  readonly id: string;
-}
+const requestSchema = Type.Object({ id: Type.String({ minLength: 1, maxLength: 63 }) });
+export type ForceApplyRequest = Infer<typeof requestSchema>;
 
 export const forceApplyReportSchema = Type.Object({
   id: text,
   /** `allowed` lapses unless the member is elected; the request is then sent again. */
-  state: Type.Union([
-    Type.Literal('allowed'),
-    Type.Literal('applying'),
-    Type.Literal('applied'),
-    Type.Literal('failed'),
-  ]),
+  state: Type.Enum(['allowed', 'applying', 'applied', 'failed']),
   /** Which transactions are concerned and where their relay log was saved, or why it failed. */
   detail: text,
 });
@@ -24,6 +18,6 @@ export type ForceApplyReport = Infer<typeof forceApplyReportSchema>;
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parseForceApplyRequest: (value: unknown) => ForceApplyRequest = makeParser(
-  Type.Object({ id: Type.String({ minLength: 1, maxLength: 63 }) }),
+  requestSchema,
   refusing('ForceApplyRequest'),
 );

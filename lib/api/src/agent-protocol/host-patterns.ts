@@ -1,17 +1,18 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import { orNull, text } from './parts.ts';
+import { orNull, text, type Infer } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
 export { RELAY_PORT } from '../proxy.ts';
 
-export interface HostPatternsAnswer {
+const answerSchema = Type.Object({
   /** The hosts of accounts, other than `%`, that admit the caller's address. Null: not read yet. */
-  readonly patterns: readonly string[] | null;
-}
+  patterns: orNull(Type.Array(text)),
+});
+export type HostPatternsAnswer = Infer<typeof answerSchema>;
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parseHostPatternsAnswer: (value: unknown) => HostPatternsAnswer = makeParser(
-  Type.Object({ patterns: orNull(Type.Array(text)) }),
+  answerSchema,
   refusing('HostPatternsAnswer'),
 );

@@ -1,29 +1,29 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import { count, text } from './parts.ts';
+import { count, text, type Infer } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
 /**
  * An amnesiac voter asks the primary to write a marker transaction. Once the voter has received it,
  * it has every acknowledged write again (I8).
  */
-export interface MarkRequest {
-  readonly epoch: number;
-}
+const requestSchema = Type.Object({ epoch: count });
+export type MarkRequest = Infer<typeof requestSchema>;
 
-export interface MarkAnswer {
+const answerSchema = Type.Object({
   /** The GTID of the marker transaction, which has been acknowledged. */
-  readonly gtid: string;
-}
+  gtid: text,
+});
+export type MarkAnswer = Infer<typeof answerSchema>;
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parseMarkRequest: (value: unknown) => MarkRequest = makeParser(
-  Type.Object({ epoch: count }),
+  requestSchema,
   refusing('MarkRequest'),
 );
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parseMarkAnswer: (value: unknown) => MarkAnswer = makeParser(
-  Type.Object({ gtid: text }),
+  answerSchema,
   refusing('MarkAnswer'),
 );

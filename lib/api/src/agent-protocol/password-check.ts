@@ -1,37 +1,34 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import type { AccountOwner } from './accounts.ts';
-import { flag, text } from './parts.ts';
+import { flag, text, type Infer } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
 /** Asks a member of a paired site whether a MysqlUser has the password that was last set. */
-export interface PasswordCheckRequest {
-  readonly owner: AccountOwner;
-  readonly user: string;
-  readonly password: string;
-}
+const requestSchema = Type.Object({
+  owner: Type.Object({ name: text, uid: text }),
+  user: text,
+  password: text,
+});
+export type PasswordCheckRequest = Infer<typeof requestSchema>;
 
-export interface PasswordCheckAnswer {
+const answerSchema = Type.Object({
   /** False also if the active site has no MysqlUser of this namespace and name for that user. */
-  readonly differs: boolean;
+  differs: flag,
   /** `EnsureAccountRequest.sealedPassword` as last stored. */
-  readonly sealedPassword?: string;
+  sealedPassword: Type.Optional(text),
   /** Another object of this name manages the account: that of the other site. */
-  readonly isInherited?: boolean;
-}
+  isInherited: Type.Optional(flag),
+});
+export type PasswordCheckAnswer = Infer<typeof answerSchema>;
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parsePasswordCheckRequest: (value: unknown) => PasswordCheckRequest = makeParser(
-  Type.Object({ owner: Type.Object({ name: text, uid: text }), user: text, password: text }),
+  requestSchema,
   refusing('PasswordCheckRequest'),
 );
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parsePasswordCheckAnswer: (value: unknown) => PasswordCheckAnswer = makeParser(
-  Type.Object({
-    differs: flag,
-    sealedPassword: Type.Optional(text),
-    isInherited: Type.Optional(flag),
-  }),
+  answerSchema,
   refusing('PasswordCheckAnswer'),
 );

@@ -1,16 +1,15 @@
 import { type Static, Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import { flag, text } from './parts.ts';
+import { flag, text, type Infer } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
 /** `POST /v1/read-only`: records `spec.readOnly` in the cluster log. */
-export interface ReadOnlyRequest {
-  readonly readOnly: boolean;
-}
+const requestSchema = Type.Object({ readOnly: flag });
+export type ReadOnlyRequest = Infer<typeof requestSchema>;
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parseReadOnlyRequest: (value: unknown) => ReadOnlyRequest = makeParser(
-  Type.Object({ readOnly: flag }),
+  requestSchema,
   refusing('ReadOnlyRequest'),
 );
 

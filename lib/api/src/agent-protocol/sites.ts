@@ -28,28 +28,9 @@ export interface ArchiveLoss {
   readonly error: string | null;
 }
 
-/** The control request of the link. Any member of the other site can answer it. */
-export interface SiteRequest {
-  /** Null while the sender has not read its own cluster log. */
-  readonly status: SiteStatus | null;
-  /** Delays the answer until a majority of the voters has executed `gtids`. */
-  readonly awaits?: { readonly gtids: string; readonly timeoutMs: number };
-  readonly wantsDonor?: boolean;
-}
-
-export interface SiteAnswer {
-  readonly status: SiteStatus;
-  /** A majority has executed the set in `awaits`. */
-  readonly holds: boolean;
-  /** With `wantsDonor`: a replica that may be cloned, if there is one. */
-  readonly donor?: string;
-  /** With `wantsDonor`: the replicas whose rows may be wrong. */
-  readonly distrusted?: readonly string[];
-}
-
 export type PromotionLoss = NonNullable<SiteReport['loss']>;
 
-const roleSchema = Type.Union([Type.Literal('active'), Type.Literal('standby')]);
+const roleSchema = Type.Enum(['active', 'standby']);
 
 /**
  * The primary of the active site in one epoch. Its history is the GTID set `base` plus all
@@ -110,6 +91,27 @@ const statusSchema = Type.Object({
 });
 export type SiteStatus = Infer<typeof statusSchema>;
 
+/** The control request of the link. Any member of the other site can answer it. */
+const requestSchema = Type.Object({
+  /** Null while the sender has not read its own cluster log. */
+  status: orNull(statusSchema),
+  /** Delays the answer until a majority of the voters has executed `gtids`. */
+  awaits: Type.Optional(Type.Object({ gtids: text, timeoutMs: amount })),
+  wantsDonor: Type.Optional(flag),
+});
+export type SiteRequest = Infer<typeof requestSchema>;
+
+const answerSchema = Type.Object({
+  status: statusSchema,
+  /** A majority has executed the set in `awaits`. */
+  holds: flag,
+  /** With `wantsDonor`: a replica that may be cloned, if there is one. */
+  donor: Type.Optional(text),
+  /** With `wantsDonor`: the replicas whose rows may be wrong. */
+  distrusted: Type.Optional(Type.Array(text)),
+});
+export type SiteAnswer = Infer<typeof answerSchema>;
+
 /** `MemberReport.site`. */
 export const siteReportSchema = Type.Object({
   role: roleSchema,
@@ -140,21 +142,12 @@ export type SiteReport = Infer<typeof siteReportSchema>;
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parseSiteRequest: (value: unknown) => SiteRequest = makeParser(
-  Type.Object({
-    status: orNull(statusSchema),
-    awaits: Type.Optional(Type.Object({ gtids: text, timeoutMs: amount })),
-    wantsDonor: Type.Optional(flag),
-  }),
+  requestSchema,
   refusing('SiteRequest'),
 );
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parseSiteAnswer: (value: unknown) => SiteAnswer = makeParser(
-  Type.Object({
-    status: statusSchema,
-    holds: flag,
-    donor: Type.Optional(text),
-    distrusted: Type.Optional(Type.Array(text)),
-  }),
+  answerSchema,
   refusing('SiteAnswer'),
 );

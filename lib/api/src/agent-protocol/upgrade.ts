@@ -36,7 +36,7 @@ export const parseUpgradeCheckRequest: (value: unknown) => UpgradeCheckRequest =
 
 const findingSchema = Type.Object({
   /** An error blocks the upgrade. */
-  severity: Type.Union([Type.Literal('error'), Type.Literal('warning')]),
+  severity: Type.Enum(['error', 'warning']),
   /** CamelCase, stable. */
   reason: text,
   /** Such as ``column `shop`.`users`.`hash` ``. */
