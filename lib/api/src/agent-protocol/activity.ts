@@ -25,15 +25,6 @@ export type ActivityRows = Static<typeof activityRows>;
 export type KillSessionRequest = Static<typeof killRequest>;
 export type KillSessionAnswer = Static<typeof killAnswer>;
 
-export const parseActivityRows: (value: unknown) => ActivityRows = makeParser(
-  activityRows,
-  refusing('ActivityRows'),
-);
-export const parseKillSessionRequest: (value: unknown) => KillSessionRequest = makeParser(
-  killRequest,
-  refusing('KillSessionRequest'),
-);
-export const parseKillSessionAnswer: (value: unknown) => KillSessionAnswer = makeParser(
-  killAnswer,
-  refusing('KillSessionAnswer'),
-);
+export const parseActivityRows = makeParser(activityRows, refusing('ActivityRows'));
+export const parseKillSessionRequest = makeParser(killRequest, refusing('KillSessionRequest'));
+export const parseKillSessionAnswer = makeParser(killAnswer, refusing('KillSessionAnswer'));

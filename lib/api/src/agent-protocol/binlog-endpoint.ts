@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { amount, count, flag, type Infer, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /** The port on which the primary serves its binlog to consumers outside the cluster. */
 export const BINLOG_PORT = 6449;
@@ -40,8 +39,4 @@ export const binlogEndpointReportSchema = Type.Object({
 });
 export type BinlogEndpointReport = Infer<typeof binlogEndpointReportSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseBinlogConsumers: (value: unknown) => readonly BinlogConsumerReport[] = makeParser(
-  Type.Array(binlogConsumerSchema),
-  refusing('BinlogConsumers'),
-);
+export const parseBinlogConsumers = parserOf('BinlogConsumers', Type.Array(binlogConsumerSchema));

@@ -1,10 +1,9 @@
 import { Type } from 'typebox';
 import { logSettingsSchema } from '../logs/settings.ts';
-import { makeParser } from '../schema/checker.ts';
 import { configSchema } from '../v1/values.ts';
 import { binlogRetentionSchema } from './binlog-retention.ts';
 import { count, flag, type Infer, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 import { autoscaleSettingsSchema, electionSettingsSchema } from './roles.ts';
 
 /** Who serves reads when all replicas lag. */
@@ -85,8 +84,4 @@ const configureRequestSchema = Type.Object({
 });
 export type ConfigureRequest = Infer<typeof configureRequestSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeParser(
-  configureRequestSchema,
-  refusing('ConfigureRequest'),
-);
+export const parseConfigureRequest = parserOf('ConfigureRequest', configureRequestSchema);

@@ -6,7 +6,4 @@ const request = Type.Object({ drillId: Type.String({ minLength: 1 }) });
 
 export type CrashRequest = Static<typeof request>;
 
-export const parseCrashRequest: (value: unknown) => CrashRequest = makeParser(
-  request,
-  refusing('CrashRequest'),
-);
+export const parseCrashRequest = makeParser(request, refusing('CrashRequest'));

@@ -1,8 +1,7 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { backlogSchema } from './backlog.ts';
 import { count, countOrNull, flag, type Infer, text, textOrNull } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /** The health report that each member sends to the raft leader. GTID sets are in text form. */
 const memberHealthSchema = Type.Object({
@@ -139,20 +138,6 @@ const promiseAnswerSchema = Type.Object({
 });
 export type PromiseAnswer = Infer<typeof promiseAnswerSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseMemberHealth: (value: unknown) => MemberHealth = makeParser(
-  memberHealthSchema,
-  refusing('MemberHealth'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parsePromiseRequest: (value: unknown) => PromiseRequest = makeParser(
-  promiseRequestSchema,
-  refusing('PromiseRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parsePromiseAnswer: (value: unknown) => PromiseAnswer = makeParser(
-  promiseAnswerSchema,
-  refusing('PromiseAnswer'),
-);
+export const parseMemberHealth = parserOf('MemberHealth', memberHealthSchema);
+export const parsePromiseRequest = parserOf('PromiseRequest', promiseRequestSchema);
+export const parsePromiseAnswer = parserOf('PromiseAnswer', promiseAnswerSchema);

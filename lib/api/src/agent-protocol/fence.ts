@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { flag, type Infer } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /**
  * `POST /v1/fence`: blocks or allows client connections to a replica. It survives agent restarts.
@@ -9,8 +8,4 @@ import { refusing } from './protocol-error.ts';
 const requestSchema = Type.Object({ fenced: flag });
 export type FenceRequest = Infer<typeof requestSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseFenceRequest: (value: unknown) => FenceRequest = makeParser(
-  requestSchema,
-  refusing('FenceRequest'),
-);
+export const parseFenceRequest = parserOf('FenceRequest', requestSchema);

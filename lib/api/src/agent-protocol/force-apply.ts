@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { type Infer, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /** Allows a replica, if it is elected, to apply its relay log in spite of row conflicts. */
 const requestSchema = Type.Object({ id: Type.String({ minLength: 1, maxLength: 63 }) });
@@ -16,8 +15,4 @@ export const forceApplyReportSchema = Type.Object({
 });
 export type ForceApplyReport = Infer<typeof forceApplyReportSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseForceApplyRequest: (value: unknown) => ForceApplyRequest = makeParser(
-  requestSchema,
-  refusing('ForceApplyRequest'),
-);
+export const parseForceApplyRequest = parserOf('ForceApplyRequest', requestSchema);

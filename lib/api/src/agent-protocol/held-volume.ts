@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { count, flag, type Infer, orNull, text, textOrNull } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 const schema = Type.Object({
   /** Why the cluster cannot continue from this volume. */
@@ -25,8 +24,4 @@ const schema = Type.Object({
 /** `GET /v1/held-volume`: what a member finds on its volume during a separation. */
 export type HeldVolume = Infer<typeof schema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseHeldVolume: (value: unknown) => HeldVolume = makeParser(
-  schema,
-  refusing('HeldVolume'),
-);
+export const parseHeldVolume = parserOf('HeldVolume', schema);

@@ -20,11 +20,5 @@ const answer = Type.Object({
 export type HistoryRequest = Static<typeof request>;
 export type HistoryAnswer = Static<typeof answer>;
 
-export const parseHistoryRequest: (value: unknown) => HistoryRequest = makeParser(
-  request,
-  refusing('HistoryRequest'),
-);
-export const parseHistoryAnswer: (value: unknown) => HistoryAnswer = makeParser(
-  answer,
-  refusing('HistoryAnswer'),
-);
+export const parseHistoryRequest = makeParser(request, refusing('HistoryRequest'));
+export const parseHistoryAnswer = makeParser(answer, refusing('HistoryAnswer'));

@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { orNull, text, type Infer } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 export { RELAY_PORT } from '../proxy.ts';
 
@@ -11,8 +10,4 @@ const answerSchema = Type.Object({
 });
 export type HostPatternsAnswer = Infer<typeof answerSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseHostPatternsAnswer: (value: unknown) => HostPatternsAnswer = makeParser(
-  answerSchema,
-  refusing('HostPatternsAnswer'),
-);
+export const parseHostPatternsAnswer = parserOf('HostPatternsAnswer', answerSchema);

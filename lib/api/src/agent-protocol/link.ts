@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import { amountOrNull, count, flag, type Infer, orNull, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { refusing, parserOf } from './protocol-error.ts';
 import { type SiteToken, siteTokenSchema } from './sites.ts';
 
 /** Reasons of the condition SiteLinked. */
@@ -99,17 +99,6 @@ const tunnelTargetSchema = Type.Object({
 });
 export type TunnelTarget = Infer<typeof tunnelTargetSchema>;
 
-export const parseTunnelTarget: (value: unknown) => TunnelTarget = makeParser(
-  tunnelTargetSchema,
-  refusing('TunnelTarget'),
-);
-
-export const parseRefusal: (value: unknown) => { reason: string; message: string } = makeParser(
-  Type.Object({ reason: text, message: text }),
-  refusing('LinkRefusal'),
-);
-
-export const parseSiteToken: (value: unknown) => SiteToken = makeParser(
-  siteTokenSchema,
-  refusing('SiteToken'),
-);
+export const parseTunnelTarget = parserOf('TunnelTarget', tunnelTargetSchema);
+export const parseRefusal = parserOf('LinkRefusal', Type.Object({ reason: text, message: text }));
+export const parseSiteToken = parserOf('SiteToken', siteTokenSchema);

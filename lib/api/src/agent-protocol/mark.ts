@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { count, text, type Infer } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /**
  * An amnesiac voter asks the primary to write a marker transaction. Once the voter has received it,
@@ -16,14 +15,5 @@ const answerSchema = Type.Object({
 });
 export type MarkAnswer = Infer<typeof answerSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseMarkRequest: (value: unknown) => MarkRequest = makeParser(
-  requestSchema,
-  refusing('MarkRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseMarkAnswer: (value: unknown) => MarkAnswer = makeParser(
-  answerSchema,
-  refusing('MarkAnswer'),
-);
+export const parseMarkRequest = parserOf('MarkRequest', requestSchema);
+export const parseMarkAnswer = parserOf('MarkAnswer', answerSchema);

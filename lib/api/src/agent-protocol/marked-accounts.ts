@@ -43,8 +43,4 @@ export type SweepNote = Readonly<Static<typeof sweepNoteSchema>>;
 export type MarkedAccount = Readonly<Static<typeof markedAccountSchema>>;
 export type MarkedAccounts = Readonly<Static<typeof markedAccountsSchema>>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseMarkedAccounts: (value: unknown) => MarkedAccounts = makeParser(
-  markedAccountsSchema,
-  refusing('MarkedAccounts'),
-);
+export const parseMarkedAccounts = makeParser(markedAccountsSchema, refusing('MarkedAccounts'));

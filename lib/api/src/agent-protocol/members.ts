@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { count, port, text, type Infer } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /** A member and how its peers reach it. */
 const memberSchema = Type.Object({
@@ -40,14 +39,5 @@ export type MembersRequest = Infer<typeof membersRequestSchema>;
 const silenceRequestSchema = Type.Object({ epoch: count, version: count });
 export type SilenceRequest = Infer<typeof silenceRequestSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseMembersRequest: (value: unknown) => MembersRequest = makeParser(
-  membersRequestSchema,
-  refusing('MembersRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseSilenceRequest: (value: unknown) => SilenceRequest = makeParser(
-  silenceRequestSchema,
-  refusing('SilenceRequest'),
-);
+export const parseMembersRequest = parserOf('MembersRequest', membersRequestSchema);
+export const parseSilenceRequest = parserOf('SilenceRequest', silenceRequestSchema);

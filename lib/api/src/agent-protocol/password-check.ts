@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { flag, text, type Infer } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /** Asks a member of a paired site whether a MysqlUser has the password that was last set. */
 const requestSchema = Type.Object({
@@ -21,14 +20,5 @@ const answerSchema = Type.Object({
 });
 export type PasswordCheckAnswer = Infer<typeof answerSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parsePasswordCheckRequest: (value: unknown) => PasswordCheckRequest = makeParser(
-  requestSchema,
-  refusing('PasswordCheckRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parsePasswordCheckAnswer: (value: unknown) => PasswordCheckAnswer = makeParser(
-  answerSchema,
-  refusing('PasswordCheckAnswer'),
-);
+export const parsePasswordCheckRequest = parserOf('PasswordCheckRequest', requestSchema);
+export const parsePasswordCheckAnswer = parserOf('PasswordCheckAnswer', answerSchema);

@@ -1,4 +1,7 @@
+import type { TSchema } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import type { Infer } from './parts.ts';
 
 /** A message from another process does not match its schema. */
 export class ProtocolError extends Error {
@@ -21,4 +24,12 @@ export class ProtocolError extends Error {
 /** Creates the error factory of a parser: `makeParser(schema, refusing('MemberReport'))`. */
 export function refusing(what: string): (problems: readonly FieldProblem[]) => ProtocolError {
   return (problems) => new ProtocolError(what, problems);
+}
+
+/** Creates the parser of a message. Its ProtocolError lists everything that is wrong. */
+export function parserOf<Schema extends TSchema>(
+  what: string,
+  schema: Schema,
+): (value: unknown) => Infer<Schema> {
+  return makeParser(schema, refusing(what));
 }

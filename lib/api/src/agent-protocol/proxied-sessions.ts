@@ -39,19 +39,16 @@ export type InspectSessionsAnswer = Static<typeof inspectAnswer>;
 export type LocateSessionRequest = Static<typeof locateRequest>;
 export type LocateSessionAnswer = Static<typeof locateAnswer>;
 
-export const parseInspectSessionsRequest: (value: unknown) => InspectSessionsRequest = makeParser(
+export const parseInspectSessionsRequest = makeParser(
   inspectRequest,
   refusing('InspectSessionsRequest'),
 );
-export const parseInspectSessionsAnswer: (value: unknown) => InspectSessionsAnswer = makeParser(
+export const parseInspectSessionsAnswer = makeParser(
   inspectAnswer,
   refusing('InspectSessionsAnswer'),
 );
-export const parseLocateSessionRequest: (value: unknown) => LocateSessionRequest = makeParser(
+export const parseLocateSessionRequest = makeParser(
   locateRequest,
   refusing('LocateSessionRequest'),
 );
-export const parseLocateSessionAnswer: (value: unknown) => LocateSessionAnswer = makeParser(
-  locateAnswer,
-  refusing('LocateSessionAnswer'),
-);
+export const parseLocateSessionAnswer = makeParser(locateAnswer, refusing('LocateSessionAnswer'));

@@ -11,7 +11,7 @@ import { refusing } from './protocol-error.ts';
 const storeSchema = Type.Unsafe<BackupStoreSpec>({ type: 'object' });
 
 /** It carries the contents of Secrets, so that no pod has to restart to mount them. */
-const sourceSchema = Type.Object({
+export const restoreSourceSchema = Type.Object({
   store: storeSchema,
   /** With this, `store` is empty. */
   past: Type.Optional(Type.Object({ store: storeSchema, asOf: text })),
@@ -39,7 +39,7 @@ const stageSchema = Type.Object({
   /** The namespace of the restored cluster. */
   namespace: text,
   mysqlVersion: text,
-  source: sourceSchema,
+  source: restoreSourceSchema,
   to: toSchema,
   ignoreConflicts: Type.Optional(flag),
   /** Present for a new cluster, whose members must have no data. */
@@ -54,7 +54,7 @@ const stageSchema = Type.Object({
 
 const idSchema = Type.Object({ id });
 
-const reportSchema = Type.Object({
+export const restoreReportSchema = Type.Object({
   id,
   /**
    * `staged`: the data is ready beside the member's own. `applied`: it has replaced that data,
@@ -72,7 +72,7 @@ const reportSchema = Type.Object({
 });
 
 const planRequestSchema = Type.Object({
-  source: sourceSchema,
+  source: restoreSourceSchema,
   to: toSchema,
   /** The cluster that is going to be created. */
   into: Type.Optional(Type.Object({ namespace: text, name: text })),
@@ -104,7 +104,7 @@ const planAnswerSchema = Type.Object({
 });
 
 const findRequestSchema = Type.Object({
-  source: sourceSchema,
+  source: restoreSourceSchema,
   /** Absent with `table`. */
   match: Type.Optional(Type.String({ minLength: 1, maxLength: 1_000 })),
   table: Type.Optional(Type.Object({ schema: text, name: text })),
@@ -145,10 +145,10 @@ const findAnswerSchema = Type.Object({
   problems: Type.Array(text),
 });
 
-export type RestoreSource = Static<typeof sourceSchema>;
+export type RestoreSource = Static<typeof restoreSourceSchema>;
 export type StageRestoreRequest = Static<typeof stageSchema>;
 export type RestoreId = Static<typeof idSchema>;
-export type RestoreReport = Static<typeof reportSchema>;
+export type RestoreReport = Static<typeof restoreReportSchema>;
 export type PlanRestoreRequest = Static<typeof planRequestSchema>;
 export type PlanRestoreAnswer = Static<typeof planAnswerSchema>;
 export type FindRequest = Static<typeof findRequestSchema>;
@@ -161,13 +161,10 @@ export function foundKey(found: FoundStatement | FoundChange): string {
   return 'kind' in found ? [found.gtid, found.kind, found.schema, found.table].join() : found.gtid;
 }
 
-export const restoreSourceSchema = sourceSchema;
-export const restoreReportSchema = reportSchema;
-
 /** These throw a ProtocolError that lists everything that is wrong. */
 export const parseStageRestoreRequest = makeParser(stageSchema, refusing('StageRestoreRequest'));
 export const parseRestoreId = makeParser(idSchema, refusing('RestoreId'));
-export const parseRestoreReport = makeParser(reportSchema, refusing('RestoreReport'));
+export const parseRestoreReport = makeParser(restoreReportSchema, refusing('RestoreReport'));
 export const parsePlanRestoreRequest = makeParser(
   planRequestSchema,
   refusing('PlanRestoreRequest'),

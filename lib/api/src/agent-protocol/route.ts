@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { count, flag, type Infer, orNull, port, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /** The address of a member's mysqld. */
 const targetSchema = Type.Object({
@@ -41,5 +40,4 @@ const routeSchema = Type.Object({
 });
 export type Route = Infer<typeof routeSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseRoute: (value: unknown) => Route = makeParser(routeSchema, refusing('Route'));
+export const parseRoute = parserOf('Route', routeSchema);

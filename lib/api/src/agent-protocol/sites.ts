@@ -1,6 +1,5 @@
 /** What two sites tell each other, and what a member reports. See docs/design/sites.md. */
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import {
   amount,
   amountOrNull,
@@ -11,7 +10,7 @@ import {
   text,
   textOrNull,
 } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 export type SiteRole = 'active' | 'standby';
 
@@ -140,14 +139,5 @@ export const siteReportSchema = Type.Object({
 });
 export type SiteReport = Infer<typeof siteReportSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseSiteRequest: (value: unknown) => SiteRequest = makeParser(
-  requestSchema,
-  refusing('SiteRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseSiteAnswer: (value: unknown) => SiteAnswer = makeParser(
-  answerSchema,
-  refusing('SiteAnswer'),
-);
+export const parseSiteRequest = parserOf('SiteRequest', requestSchema);
+export const parseSiteAnswer = parserOf('SiteAnswer', answerSchema);

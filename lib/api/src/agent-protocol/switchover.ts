@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { amount, count, flag, type Infer, text, textOrNull } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 const timeoutMs = Type.Number({
   exclusiveMinimum: 0,
@@ -52,26 +51,7 @@ const apiErrorSchema = Type.Object({
 });
 export type ApiError = Infer<typeof apiErrorSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseSwitchoverRequest: (value: unknown) => SwitchoverRequest = makeParser(
-  switchoverRequestSchema,
-  refusing('SwitchoverRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseAppliedRequest: (value: unknown) => AppliedRequest = makeParser(
-  appliedRequestSchema,
-  refusing('AppliedRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseSwitchoverAnswer: (value: unknown) => SwitchoverAnswer = makeParser(
-  switchoverAnswerSchema,
-  refusing('SwitchoverAnswer'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseApiError: (value: unknown) => ApiError = makeParser(
-  apiErrorSchema,
-  refusing('ApiError'),
-);
+export const parseSwitchoverRequest = parserOf('SwitchoverRequest', switchoverRequestSchema);
+export const parseAppliedRequest = parserOf('AppliedRequest', appliedRequestSchema);
+export const parseSwitchoverAnswer = parserOf('SwitchoverAnswer', switchoverAnswerSchema);
+export const parseApiError = parserOf('ApiError', apiErrorSchema);

@@ -1,7 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { count, flag, type Infer, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
 /** A starting agent sends the stamp that it found on its volume, or 0. */
 const stampRequestSchema = Type.Object({ clusterId: text, stamp: count });
@@ -20,14 +19,5 @@ const stampAnswerSchema = Type.Object({
 });
 export type StampAnswer = Infer<typeof stampAnswerSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseStampRequest: (value: unknown) => StampRequest = makeParser(
-  stampRequestSchema,
-  refusing('StampRequest'),
-);
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseStampAnswer: (value: unknown) => StampAnswer = makeParser(
-  stampAnswerSchema,
-  refusing('StampAnswer'),
-);
+export const parseStampRequest = parserOf('StampRequest', stampRequestSchema);
+export const parseStampAnswer = parserOf('StampAnswer', stampAnswerSchema);
