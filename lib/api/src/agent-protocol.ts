@@ -17,14 +17,7 @@ export * from './agent-protocol/configure.ts';
 export * from './agent-protocol/data-copy.ts';
 export { describeDdl, LONG_TRANSACTION_SECONDS, type RunningDdl } from './agent-protocol/ddl.ts';
 export * from './agent-protocol/disconnections.ts';
-export {
-  type MemberHealth,
-  type PromiseAnswer,
-  type PromiseRequest,
-  parseMemberHealth,
-  parsePromiseAnswer,
-  parsePromiseRequest,
-} from './agent-protocol/election.ts';
+export * from './agent-protocol/election.ts';
 export * from './agent-protocol/endpoint.ts';
 export * from './agent-protocol/endpoints.ts';
 export * from './agent-protocol/events.ts';
@@ -47,22 +40,10 @@ export * from './agent-protocol/read-only.ts';
 export * from './agent-protocol/rebuild.ts';
 export * from './agent-protocol/restore.ts';
 export * from './agent-protocol/roles.ts';
-export {
-  parseRoute,
-  type Route,
-  type RouteTarget,
-} from './agent-protocol/route.ts';
+export * from './agent-protocol/route.ts';
 export * from './agent-protocol/site-settings.ts';
 export * from './agent-protocol/sites.ts';
-export {
-  type ApiError,
-  type AppliedRequest,
-  parseApiError,
-  parseSwitchoverAnswer,
-  parseSwitchoverRequest,
-  type SwitchoverAnswer,
-  type SwitchoverRequest,
-} from './agent-protocol/switchover.ts';
+export * from './agent-protocol/switchover.ts';
 export * from './agent-protocol/undo.ts';
 export * from './agent-protocol/upgrade.ts';
 export * from './agent-protocol/verify.ts';

@@ -1,58 +1,13 @@
-export {
-  type AccountGrant,
-  type AccountLimits,
-  type AccountOwner,
-  type AccountProblem,
-  type AccountsAnswer,
-  type AccountsRequest,
-  type AccountTls,
-  type ApiError,
-  type AppliedRequest,
-  type EnsureAccountRequest,
-  type EnsureSchemaRequest,
-  type FailoverRecord,
-  type Finding,
-  type LogReport,
-  type MemberHealth,
-  type MemberReport,
-  type MemberState,
-  type MysqlReport,
-  type PromiseAnswer,
-  type PromiseRequest,
-  ProtocolError,
-  parseAccountsRequest,
-  parseApiError,
-  parseFailoverRecord,
-  parseMemberReport,
-  parseRoute,
-  parseSwitchoverAnswer,
-  parseSwitchoverRequest,
-  type ReleaseAccountRequest,
-  type ReleaseSchemaRequest,
-  type Route,
-  type RouteTarget,
-  type SwitchoverAnswer,
-  type SwitchoverRequest,
-} from './agent-protocol.ts';
+export * from './agent-protocol.ts';
 export * from './backup-config.ts';
 export * from './binlog-retention.ts';
 export * from './client-cnf.ts';
 export * from './cluster-config.ts';
 export { CONDITION_REASONS, isTrue } from './conditions.ts';
 export * from './copies.ts';
-export {
-  applyDefaults,
-  type CompleteMysqlCluster,
-  type CompleteMysqlClusterSpec,
-  DEFAULT_MYSQL_CLUSTER_SPEC,
-} from './defaults/mysql-cluster.ts';
+export * from './defaults/mysql-cluster.ts';
 export { applyDatabaseDefaults, type CompleteMysqlDatabase } from './defaults/mysql-database.ts';
-export {
-  applyUserDefaults,
-  type CompleteMysqlUser,
-  defaultConnectionSecretName,
-  userReclaimPolicy,
-} from './defaults/mysql-user.ts';
+export * from './defaults/mysql-user.ts';
 export * from './defaults/versions.ts';
 export * from './distinguished-name.ts';
 export * from './drill.ts';
@@ -71,19 +26,8 @@ export { checkConfig } from './my-cnf/check-config.ts';
 export { withoutRefusedLater } from './my-cnf/refused-later.ts';
 export * from './names.ts';
 export * from './operations/annotations.ts';
-export {
-  ANNOTATION_OF,
-  type BadRequest,
-  OPERATION_ANNOTATIONS,
-  OPERATIONS,
-  type OperationName,
-  type OperationRequest,
-  REMEMBERED_OPERATIONS,
-  readFencedMembers,
-  readRequest,
-  writeFencedMembers,
-  writeRequest,
-} from './operations.ts';
+export * from './operations/fenced-members.ts';
+export * from './operations/request.ts';
 export * from './personal.ts';
 export * from './quantity.ts';
 export * from './reader-count.ts';
@@ -98,25 +42,8 @@ export * from './series.ts';
 export * from './sites.ts';
 export { computeStatus } from './status.ts';
 export * from './tls.ts';
-export {
-  API_VERSION,
-  type ClusterCondition,
-  type Condition,
-  type ConfigValue,
-  type FailoverStatus,
-  type MemberStatus,
-  MYSQL_CLUSTER_KIND,
-  type MysqlCluster,
-  type MysqlClusterSpec,
-  type MysqlClusterStatus,
-  mysqlClusterSchema,
-  type OperationStatus,
-} from './v1/mysql-cluster.ts';
-export {
-  MYSQL_DATABASE_KIND,
-  type MysqlDatabase,
-  mysqlDatabaseSchema,
-} from './v1/mysql-database.ts';
+export * from './v1/mysql-cluster.ts';
+export * from './v1/mysql-database.ts';
 export { type Grant, MYSQL_USER_KIND, type MysqlUser, mysqlUserSchema } from './v1/mysql-user.ts';
 export { checkCertificateNames } from './validate/account-tls.ts';
 export { asWritten } from './validate/as-written.ts';

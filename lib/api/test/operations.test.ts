@@ -7,7 +7,7 @@ import {
   type OperationRequest,
   readRequest,
   writeRequest,
-} from '../src/operations.ts';
+} from '../src/index.ts';
 
 const asked = (operation: (typeof OPERATIONS)[number], text: string) =>
   readRequest(operation, { [ANNOTATION_OF[operation]]: text });

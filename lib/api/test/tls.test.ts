@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readRequest } from '../src/operations.ts';
+import { readRequest } from '../src/index.ts';
 import { validateMysqlCluster } from '../src/validate/mysql-cluster.ts';
 
 const refused = (tls) =>

@@ -96,18 +96,14 @@ const PREFIXES: readonly (readonly [string, string])[] = [
   ['keyring_migration_', 'the agent starts and stops mysqld'],
 ];
 
-const FORBIDDEN: ReadonlyMap<string, string> = new Map(
+export const FORBIDDEN_VARIABLES: ReadonlyMap<string, string> = new Map(
   GROUPS.flatMap(([why, names]) => names.split(/\s+/).map((name): [string, string] => [name, why])),
 );
 
 /** Why nobody may set it, whatever the value; undefined when it may be set. */
 export function whyForbidden(modernName: string): string | undefined {
   return (
-    FORBIDDEN.get(modernName) ?? PREFIXES.find(([prefix]) => modernName.startsWith(prefix))?.[1]
+    FORBIDDEN_VARIABLES.get(modernName) ??
+    PREFIXES.find(([prefix]) => modernName.startsWith(prefix))?.[1]
   );
-}
-
-/** Every forbidden name, for tests and documentation. */
-export function forbiddenVariables(): readonly string[] {
-  return [...FORBIDDEN.keys()];
 }

@@ -5,7 +5,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { applyDefaults } from '../../src/defaults/mysql-cluster.ts';
-import { forbiddenVariables } from '../../src/my-cnf/forbidden-variables.ts';
+import { FORBIDDEN_VARIABLES } from '../../src/my-cnf/forbidden-variables.ts';
 import { KNOWN_VARIABLES } from '../../src/my-cnf/known-variables.ts';
 import { renderMyCnf } from '../../src/render-my-cnf.ts';
 import { aCluster } from '../builders.ts';
@@ -105,7 +105,7 @@ describe('a real mysqld', { skip }, () => {
       ),
     );
     assert.ok(options.size > 600);
-    const left = new Set([...forbiddenVariables(), ...LEFT_OUT]);
+    const left = new Set([...FORBIDDEN_VARIABLES.keys(), ...LEFT_OUT]);
     const missing = [...options].filter(
       (name) =>
         !KNOWN_VARIABLES.has(name) && !left.has(name) && !/^(ndb|keyring_migration)/.test(name),
