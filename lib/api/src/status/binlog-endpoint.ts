@@ -6,7 +6,7 @@ import type {
 import type { BinlogConsumerStatus } from '../v1/binlog-consumers.ts';
 import type { MysqlCluster, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { rfc3339 } from './last-failover.ts';
-import type { ClusterView, ConditionDraft } from './view.ts';
+import { type ClusterView, type ConditionDraft, draftsOf } from './view.ts';
 
 export const BINLOG_REASONS = Object.freeze({
   listening: 'Listening',
@@ -38,7 +38,7 @@ export function binlogStatus(input: BinlogStatusInput): {
   // Removing the field does not close the endpoint of a paused cluster.
   if (cluster.spec.binlog?.endpoint !== true && report === undefined)
     return { conditions: [], fields: {} };
-  const conditions = [{ type: 'BinlogEndpointReady' as const, ...conditionOf(input, report) }];
+  const conditions = [conditionOf(input, report)];
   // During a change of primary, the known consumers are listed as disconnected.
   const consumers =
     report !== undefined && (report.listening || report.consumers.length > 0)
@@ -51,12 +51,8 @@ export function binlogStatus(input: BinlogStatusInput): {
 function conditionOf(
   { view, role }: BinlogStatusInput,
   report: BinlogEndpointReport | undefined,
-): Omit<ConditionDraft, 'type'> {
-  const condition = (status: ConditionDraft['status'], reason: string, message: string) => ({
-    status,
-    reason,
-    message,
-  });
+): ConditionDraft {
+  const condition = draftsOf('BinlogEndpointReady');
   const { primary = '' } = view.log ?? {};
   if (report?.error !== undefined && !report.listening)
     return condition(

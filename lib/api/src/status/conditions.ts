@@ -11,6 +11,7 @@ import {
   type ConditionDraft,
   describeMembers,
   quorumOf,
+  draftsOf,
 } from './view.ts';
 
 export function available(view: ClusterView): ConditionDraft {
@@ -174,12 +175,7 @@ function thirdVoterAdvice(view: ClusterView): string | null {
 
 export function redundant(view: ClusterView): ConditionDraft {
   const voters = view.log?.voters ?? [];
-  const draft = (status: 'True' | 'False', reason: string, message: string): ConditionDraft => ({
-    type: 'Redundant',
-    status,
-    reason,
-    message,
-  });
+  const draft = draftsOf('Redundant');
   const size = voters.length || view.declaredVoters.length;
   if (size <= 2) {
     const which = size === 1 ? 'The only member cannot' : 'Neither of two members can';
@@ -240,16 +236,7 @@ function hasReplicationFailed({ state, mysql, applierStopped }: MemberReport): b
 }
 
 export function replicationHealthy(view: ClusterView): ConditionDraft {
-  const draft = (
-    status: ConditionDraft['status'],
-    reason: string,
-    message: string,
-  ): ConditionDraft => ({
-    type: 'ReplicationHealthy',
-    status,
-    reason,
-    message,
-  });
+  const draft = draftsOf('ReplicationHealthy');
   const reports = [...view.members.values()].filter((report) => report !== null);
   const errant = reports.filter((report) => report.errant !== null);
   if (errant.length > 0) {
@@ -293,12 +280,7 @@ export function replicationHealthy(view: ClusterView): ConditionDraft {
 }
 
 export function ready(view: ClusterView): ConditionDraft {
-  const draft = (status: 'True' | 'False', reason: string, message: string): ConditionDraft => ({
-    type: 'Ready',
-    status,
-    reason,
-    message,
-  });
+  const draft = draftsOf('Ready');
   const writes = available(view);
   const isStandby = writes.reason === R.standby;
   if (writes.status !== 'True' && !isStandby) return draft('False', writes.reason, writes.message);
@@ -329,53 +311,32 @@ export function ready(view: ClusterView): ConditionDraft {
 }
 
 export function stalled(view: ClusterView, problems: readonly FieldProblem[]): ConditionDraft {
+  const draft = draftsOf('Stalled');
   if (problems.length > 0) {
     const list = problems.map(({ field, message }) => `${field} ${message}`).join('; ');
-    return {
-      type: 'Stalled',
-      status: 'True',
-      reason: R.invalidSpec,
-      message: `Invalid spec; the last valid spec remains in effect: ${list}`,
-    };
+    const message = `Invalid spec; the last valid spec remains in effect: ${list}`;
+    return draft('True', R.invalidSpec, message);
   }
   const refused = loginsRefused(view, view.declared);
-  if (refused !== null) return { type: 'Stalled', status: 'True', ...refused };
-  const failed = [...view.members].filter(([, report]) => report?.state === 'failed');
+  if (refused !== null) return draft('True', refused.reason, refused.message);
+  const failed = [...view.members.keys()].filter((it) => view.members.get(it)?.state === 'failed');
+  if (failed.length > 0) return draft('True', R.memberFailed, `${describeMembers(view, failed)}.`);
   const rejections = describeRejections(view.members);
-  if (rejections !== null && failed.length === 0) {
-    return { type: 'Stalled', status: 'True', reason: R.settingsRejected, message: rejections };
-  }
-  if (failed.length > 0) {
-    const names = failed.map(([name]) => name);
-    return {
-      type: 'Stalled',
-      status: 'True',
-      reason: R.memberFailed,
-      message: `${describeMembers(view, names)}.`,
-    };
-  }
-  return {
-    type: 'Stalled',
-    status: 'False',
-    reason: R.progressing,
-    message: 'No manual action is required.',
-  };
+  if (rejections !== null) return draft('True', R.settingsRejected, rejections);
+  return draft('False', R.progressing, 'No manual action is required.');
 }
 
 /** By the kstatus conventions, a stalled object is not reconciling. */
 export function reconciling(isReady: ConditionDraft, isStalled: ConditionDraft): ConditionDraft {
-  if (isReady.status === 'True' || isStalled.status === 'True') {
-    return {
-      type: 'Reconciling',
-      status: 'False',
-      reason: isStalled.status === 'True' ? isStalled.reason : R.upToDate,
-      message:
-        isStalled.status === 'True'
-          ? 'Manual action is required: see the condition Stalled.'
-          : 'Nothing to do.',
-    };
-  }
-  return { type: 'Reconciling', status: 'True', reason: isReady.reason, message: isReady.message };
+  const draft = draftsOf('Reconciling');
+  if (isStalled.status === 'True')
+    return draft(
+      'False',
+      isStalled.reason,
+      'Manual action is required: see the condition Stalled.',
+    );
+  if (isReady.status === 'True') return draft('False', R.upToDate, 'Nothing to do.');
+  return draft('True', isReady.reason, isReady.message);
 }
 
 function membershipDifference({ declared, declaredVoters, log }: ClusterView): readonly string[] {

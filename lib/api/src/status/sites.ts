@@ -11,7 +11,7 @@ import { ARCHIVE_KEY_FILE } from '../sites.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { FormerSite, SitesStatus } from '../v1/sites-status.ts';
 import { rfc3339 } from './last-failover.ts';
-import type { ClusterView, ConditionDraft } from './view.ts';
+import { type ClusterView, type ConditionDraft, draftsOf } from './view.ts';
 
 /** `0.5 s (120 transactions)`, or `unknown`. */
 export function describeLag({ lagSeconds, lagTransactions }: SitesStatus): string {
@@ -162,8 +162,7 @@ export function stalledAsSite(
 
 /** The messages have no figures, so that the status is not rewritten as the lag changes. */
 function standbyCurrent(view: ClusterView, status: SitesStatus | undefined): ConditionDraft {
-  const current = (is: ConditionDraft['status'], reason: string, message: string): ConditionDraft =>
-    draft('StandbyCurrent', is, reason, message);
+  const current = draftsOf('StandbyCurrent');
   const lead = status?.role === 'Standby' ? primaryOf(view) : null;
   // A replay stops the applier. That leaves an error if the link broke within a transaction.
   const isReplaying =

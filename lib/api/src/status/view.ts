@@ -16,6 +16,13 @@ export interface ConditionDraft {
   readonly message: string;
 }
 
+/** Returns a function that creates conditions of one type. */
+export function draftsOf(
+  type: ConditionType,
+): (status: ConditionDraft['status'], reason: string, message: string) => ConditionDraft {
+  return (status, reason, message) => ({ type, status, reason, message });
+}
+
 /** A summary of the members' reports, from which the conditions are derived. */
 export interface ClusterView {
   /** The members that the spec declares: voters first, then readers. */

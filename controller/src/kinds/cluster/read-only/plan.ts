@@ -1,6 +1,6 @@
 /** Sends `spec.readOnly` to the primary, and reports whether it is in effect. Pure. */
 import type { CompleteMysqlCluster, MemberReport } from '@radondb/api';
-import type { ConditionDraft } from '@radondb/api/status';
+import { type ConditionDraft, draftsOf } from '@radondb/api/status';
 import { openPrimary } from '../facts/open-primary.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
 import { storedStatus } from '../facts/stored-status.ts';
@@ -9,6 +9,7 @@ import type { Observation } from '../observation.ts';
 
 /** A cutover waits for the condition. */
 const SOON_MS = 250;
+const draft = draftsOf('ReadOnly');
 
 /** @param isInForce false while the cluster is paused or its spec is invalid */
 export function planReadOnly(
@@ -69,8 +70,4 @@ function whileUnwanted(primary: MemberReport | null, stored?: ConditionDraft): C
   return isOver
     ? draft('False', R.readWrite, 'spec.readOnly is false.')
     : draft('Unknown', R.readOnlyEnding, 'Waiting for the primary to accept writes again.');
-}
-
-function draft(status: ConditionDraft['status'], reason: string, message: string): ConditionDraft {
-  return { type: 'ReadOnly', status, reason, message };
 }

@@ -7,7 +7,7 @@ import {
   recordOf,
   tlsSecretName,
 } from '@radondb/api';
-import type { ConditionDraft } from '@radondb/api/status';
+import { type ConditionDraft, draftsOf } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 import {
   isExpiring,
@@ -24,6 +24,8 @@ import type { TlsPlan } from './plan.ts';
 import { storedSettings } from './settings.ts';
 import type { ServerSource } from './source.ts';
 import { REFUSAL_REMEDY, rotationProgress } from './state.ts';
+
+const draftOf = draftsOf('CertificatesReady');
 
 /** @param cluster null while its spec is not in force */
 export function tlsStatus(
@@ -73,14 +75,6 @@ function steadyStateOf(observation: Observation, plan: TlsPlan): ConditionDraft 
   if (silent === '') return draftOf('True', R.certificatesCurrent, inUse(observation, plan));
   const message = `There is no answer from ${silent}, so their certificates are unknown.`;
   return draftOf('Unknown', R.certificatesUnconfirmed, message);
-}
-
-function draftOf(
-  status: ConditionDraft['status'],
-  reason: string,
-  message: string,
-): ConditionDraft {
-  return { type: 'CertificatesReady', status, reason, message };
 }
 
 /** Reports a problem that the user must correct. */
