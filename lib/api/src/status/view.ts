@@ -62,7 +62,7 @@ export function viewCluster(
   for (const name of [...declared, ...[...reports.keys()].sort()]) {
     members.set(name, reports.get(name) ?? null);
   }
-  const latest = latestReport([...members.values()]);
+  const latest = latestReport(members.values());
   const log = latest?.log ?? null;
   const primary = members.get(log?.primary ?? '');
   const maxLagMs = durationOrNever(ha.maxLag);
@@ -88,17 +88,10 @@ export function viewCluster(
 }
 
 /** The report with the most advanced log, so that a stale one cannot name a former primary. */
-function latestReport(reports: readonly (MemberReport | null)[]): MemberReport | null {
-  let best: MemberReport | null = null;
-  for (const report of reports) {
-    if (report !== null && (best === null || isLater(report, best))) best = report;
-  }
-  return best;
-}
-
-function isLater(a: MemberReport, b: MemberReport): boolean {
-  if (a.log.epoch !== b.log.epoch) return a.log.epoch > b.log.epoch;
-  return a.raft.appliedIndex > b.raft.appliedIndex;
+export function latestReport(reports: Iterable<MemberReport | null>): MemberReport | undefined {
+  return [...reports]
+    .filter((report) => report !== null)
+    .toSorted((a, b) => b.log.epoch - a.log.epoch || b.raft.appliedIndex - a.raft.appliedIndex)[0];
 }
 
 function isWorking(report: MemberReport | null, log: LogReport | null): boolean {

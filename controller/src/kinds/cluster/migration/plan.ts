@@ -4,7 +4,7 @@
 
 import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
 import type { MigrationProblem, MigrationReport } from '@radondb/api/agent-protocol';
-import { describeMigrationProgress } from '@radondb/api/status';
+import { describeMigrationProgress, latestReport } from '@radondb/api/status';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { openPrimary } from '../facts/open-primary.ts';
@@ -12,6 +12,7 @@ import { lacksRestart, type Revisions } from '../facts/revisions.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
 import { withoutCutOver } from './settings.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 
 const CUTTING_OVER_MS = 100;
 
@@ -103,7 +104,7 @@ function statusOf(
   before: MigrationStatus | undefined,
 ): MigrationStatus | undefined {
   const { migration: settings, reports } = observation;
-  const latest = latestReport(observation);
+  const latest = currentReport(observation);
   const ofMembers = latest?.migration;
   const kept = listsOf(before);
   const own = settings !== undefined && 'reason' in settings ? settings : undefined;
@@ -158,12 +159,10 @@ function withoutReport(
 }
 
 /** A member that is behind what the status has already shown must not turn it back. */
-function latestReport({ reports, cluster }: Observation): MemberReport | undefined {
-  const { epoch = 0 } = (cluster['status'] ?? {}) as MysqlClusterStatus;
-  return [...reports.values()]
-    .filter((report) => report !== null)
-    .filter(({ log }) => log.epoch >= epoch)
-    .toSorted((a, b) => b.log.epoch - a.log.epoch || b.raft.appliedIndex - a.raft.appliedIndex)[0];
+function currentReport(observation: Observation): MemberReport | undefined {
+  const { epoch = 0 } = storedStatus(observation);
+  const latest = latestReport(observation.reports.values());
+  return latest && latest.log.epoch >= epoch ? latest : undefined;
 }
 
 function describe(
