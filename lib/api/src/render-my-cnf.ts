@@ -7,6 +7,7 @@ import { readVariableName } from './my-cnf/variable-name.ts';
 import { configText, wholeNumber } from './my-cnf/variable-value.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
 import type { ConfigValue } from './v1/values.ts';
+import { valueIn } from './my-cnf/config-value.ts';
 
 /** What a member's my.cnf depends on. */
 export interface MyCnfInput {
@@ -237,10 +238,7 @@ function resources({ resources: limits, othersMemoryBytes = [], spec }: MyCnfInp
 }
 
 function ownWorkers(config: Readonly<Record<string, ConfigValue>>): number | null {
-  const own = Object.entries(config).find(
-    ([written]) => readVariableName(written).modern === 'replica_parallel_workers',
-  );
-  const workers = own === undefined ? undefined : wholeNumber(configText(own[1]));
+  const workers = wholeNumber(valueIn(config, 'replica_parallel_workers') ?? '');
   return workers === undefined ? null : Number(workers);
 }
 

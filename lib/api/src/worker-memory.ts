@@ -3,9 +3,9 @@ import type { CompleteMysqlClusterSpec } from './defaults/mysql-cluster.ts';
 import { versionedDefaults } from './defaults/versions.ts';
 import { logSettingsOf } from './logs/settings.ts';
 import { spareMib } from './my-cnf/memory.ts';
-import { readVariableName } from './my-cnf/variable-name.ts';
-import { configText, wholeNumber } from './my-cnf/variable-value.ts';
+import { wholeNumber } from './my-cnf/variable-value.ts';
 import { readQuantity } from './quantity.ts';
+import { valueIn } from './my-cnf/config-value.ts';
 
 const MIB = 1024 ** 2;
 /** `mib` is the private memory of the process under load. The archiver's is with an S3 store. */
@@ -83,10 +83,6 @@ function totalMib(workers: ResidentWorkers): number {
 }
 
 function ownPoolBytes({ mysql: { config } }: CompleteMysqlClusterSpec): number | null {
-  const [, own] =
-    Object.entries(config).find(
-      ([written]) => readVariableName(written).modern === 'innodb_buffer_pool_size',
-    ) ?? [];
-  const bytes = Number(own === undefined ? 0 : wholeNumber(configText(own)));
+  const bytes = Number(wholeNumber(valueIn(config, 'innodb_buffer_pool_size') ?? ''));
   return bytes > 0 && Number.isSafeInteger(bytes) ? bytes : null;
 }

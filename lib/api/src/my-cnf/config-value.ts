@@ -12,3 +12,10 @@ export function valueIn(config: Config, name: string): string | undefined {
 export function isOn(config: Config, name: string): boolean {
   return ['ON', 'TRUE', '1'].includes(valueIn(config, name) ?? '');
 }
+
+/** The values as my.cnf has them, by the modern names of their settings. */
+export function settingTexts(config: Config): Map<string, string> {
+  return new Map(
+    Object.entries(config).map(([name, it]) => [readVariableName(name).modern, configText(it)]),
+  );
+}

@@ -3,8 +3,7 @@ import { FIXED_SETTINGS } from '../restore-point.ts';
 import { canonicalValue } from './canonical-value.ts';
 import { MEMBER_DEFAULTS } from './compared-settings.ts';
 import type { Config } from './dynamic-variables.ts';
-import { readVariableName } from './variable-name.ts';
-import { configText } from './variable-value.ts';
+import { settingTexts } from './config-value.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -29,9 +28,7 @@ export function comparedSettings(
   series = '',
   systemZone = 'UTC',
 ): ComparedSettings {
-  const given = new Map(
-    Object.entries(config).map(([name, it]) => [readVariableName(name).modern, configText(it)]),
-  );
+  const given = settingTexts(config);
   if (series.startsWith('8.')) given.set('innodb_native_foreign_keys', 'ON');
   const zone = given.get('default_time_zone') ?? 'SYSTEM';
   const named = /^system$/i.test(zone) ? systemZone : zone;

@@ -14,6 +14,7 @@ import {
 } from './login-values.ts';
 import { readVariableName } from './variable-name.ts';
 import { configText, wholeNumber } from './variable-value.ts';
+import { settingTexts } from './config-value.ts';
 
 /** By the setting's current name. */
 type Texts = ReadonlyMap<string, string>;
@@ -119,7 +120,7 @@ function tooFewConnections(text: string): string {
 }
 
 function check(rules: readonly Rule[], config: Config, before: Config): readonly FieldProblem[] {
-  const [now, earlier] = [textsOf(config), textsOf(before)];
+  const [now, earlier] = [settingTexts(config), settingTexts(before)];
   const isChanged = (name: string): boolean => now.get(name) !== earlier.get(name);
   return Object.entries(config).flatMap(([written, value]): readonly FieldProblem[] => {
     const { modern } = readVariableName(written);
@@ -129,15 +130,6 @@ function check(rules: readonly Rule[], config: Config, before: Config): readonly
     const field = fieldPath(['spec', 'mysql', 'config', written]);
     return message === undefined ? [] : [{ field, reason: 'FieldValueInvalid', message }];
   });
-}
-
-function textsOf(config: Config): Texts {
-  return new Map(
-    Object.entries(config).map(([name, value]) => [
-      readVariableName(name).modern,
-      configText(value),
-    ]),
-  );
 }
 
 function isBelow(text: string, least: bigint): boolean {

@@ -3,19 +3,18 @@ import type { Config } from '../my-cnf/dynamic-variables.ts';
 import { checkWorkable } from '../my-cnf/unworkable-values.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type ConfigValue, MYSQL_VERSIONS } from '../v1/values.ts';
+import { isRecord, recordOf } from '../record.ts';
 
 /**
  * Checks `spec.mysql.config` of a value that may not match the schema, so that schema errors and
  * invalid settings are reported together. Values of the wrong type are left to the schema.
  */
 export function checkConfigOf(value: unknown, before?: Config): readonly FieldProblem[] {
-  const mysql = fieldOf(fieldOf(value, 'spec'), 'mysql');
-  const config = fieldOf(mysql, 'config');
-  if (typeof config !== 'object' || config === null || Array.isArray(config)) return [];
+  const { config, version: wanted } = recordOf(recordOf(recordOf(value)['spec'])['mysql']);
+  if (!isRecord(config)) return [];
   const entries = Object.entries(config).filter((entry): entry is [string, ConfigValue] =>
     ['string', 'number', 'boolean'].includes(typeof entry[1]),
   );
-  const wanted = fieldOf(mysql, 'version');
   const version = MYSQL_VERSIONS.find((known) => known === wanted) ?? MYSQL_VERSIONS[0];
   const settings = Object.fromEntries(entries);
   const problems = checkConfig(settings, version);
@@ -23,10 +22,4 @@ export function checkConfigOf(value: unknown, before?: Config): readonly FieldPr
     problems.every((problem) => problem.field !== field),
   );
   return [...problems, ...unworkable];
-}
-
-function fieldOf(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null && Object.hasOwn(value, name)
-    ? Reflect.get(value, name)
-    : undefined;
 }

@@ -1,8 +1,9 @@
 import { readVariableName } from '../my-cnf/variable-name.ts';
-import { configText, wholeNumber } from '../my-cnf/variable-value.ts';
+import { wholeNumber } from '../my-cnf/variable-value.ts';
 import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { WarningRule } from './rule.ts';
+import { settingTexts } from '../my-cnf/config-value.ts';
 
 /**
  * Settings that are fixed when the data directory is initialized, with MySQL's defaults. mysqld
@@ -26,7 +27,8 @@ export function checkFixedSettings(
   before: MysqlCluster,
   after: MysqlCluster,
 ): readonly FieldProblem[] {
-  const [old, now] = [fixedSettings(before), fixedSettings(after)];
+  const old = settingTexts(before.spec.mysql?.config ?? {});
+  const now = settingTexts(after.spec.mysql?.config ?? {});
   return [...FIXED]
     .filter(([name, own]) => !isSame(old.get(name) ?? own, now.get(name) ?? own))
     .map(([name]) => ({
@@ -38,15 +40,4 @@ export function checkFixedSettings(
 
 function isSame(one: string, other: string): boolean {
   return one === other || wholeNumber(one) === wholeNumber(other);
-}
-
-function fixedSettings(cluster: MysqlCluster): ReadonlyMap<string, string> {
-  return new Map(
-    Object.entries(cluster.spec.mysql?.config ?? {})
-      .map(([written, value]): [string, string] => [
-        readVariableName(written).modern,
-        configText(value),
-      ])
-      .filter(([name]) => FIXED.has(name)),
-  );
 }

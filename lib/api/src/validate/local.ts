@@ -2,6 +2,7 @@ import { DRILL_CRASH_VARIABLE } from '../drill.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { FieldWarning } from './rule.ts';
+import { valuesAt } from '../references.ts';
 
 /** Fields that have no effect in a local cluster. */
 export const IGNORED_LOCALLY: readonly string[] = [
@@ -19,8 +20,9 @@ export const IGNORED_LOCALLY: readonly string[] = [
 ];
 
 export function warnOfIgnored(cluster: MysqlCluster): readonly FieldWarning[] {
-  const given = IGNORED_LOCALLY.filter((path) => hasField(cluster, path.split('.')));
-  return given
+  const isGiven = (path: string): boolean =>
+    valuesAt(cluster.spec, path.replace('spec.', '')).length > 0;
+  return IGNORED_LOCALLY.filter(isGiven)
     .flatMap((path) => (path === 'spec.routing' ? ignoredRouting(cluster) : path))
     .map((field) => ({
       field,
@@ -61,11 +63,4 @@ export function checkLocal(cluster: MysqlCluster): readonly FieldProblem[] {
       );
   }
   return problems;
-}
-
-function hasField(value: unknown, path: readonly string[]): boolean {
-  const [name, ...rest] = path;
-  if (name === undefined) return true;
-  if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return false;
-  return hasField(Reflect.get(value, name), rest);
 }
