@@ -4,6 +4,7 @@ import { parseDurationMs } from '../duration.ts';
 import { fieldPath } from '../schema/field-problem.ts';
 import { forbidden, invalid } from './problems.ts';
 import type { ProblemRule, UserRule, WarningRule } from './rule.ts';
+import { usesOfPort } from './pod-settings.ts';
 
 export const checkBinlogAge: ProblemRule = ({ spec }) => {
   const maxAge = spec.binlog?.maxAge;
@@ -20,17 +21,11 @@ export const warnOfBinlogExpiry: WarningRule = ({ spec }) => {
 };
 
 /** Without the endpoint the port is free, as it was in earlier releases. */
-export const checkBinlogPort: ProblemRule = ({ spec: { binlog, pod } }) =>
-  (binlog?.endpoint === true ? (pod.sidecars ?? []) : []).flatMap(({ ports = [] }, sidecar) =>
-    ports.flatMap(({ containerPort, protocol = 'TCP' }, index) =>
-      containerPort === BINLOG_PORT && protocol === 'TCP'
-        ? forbidden(
-            `spec.pod.sidecars[${sidecar}].ports[${index}].containerPort`,
-            `is ${BINLOG_PORT}, which spec.binlog.endpoint needs: choose another port`,
-          )
-        : [],
-    ),
-  );
+export const checkBinlogPort: ProblemRule = ({ spec: { binlog, pod } }) => {
+  if (binlog?.endpoint !== true) return [];
+  const message = `is ${BINLOG_PORT}, which spec.binlog.endpoint needs: choose another port`;
+  return usesOfPort(pod, BINLOG_PORT).map((field) => forbidden(field, message));
+};
 
 export const warnOfUnusedBinlogService: WarningRule = ({ spec: { binlog, routing } }) =>
   routing.binlog === undefined || binlog?.endpoint === true

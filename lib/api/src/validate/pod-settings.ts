@@ -90,16 +90,21 @@ export function warnOfNewUser(
 
 /** Earlier releases accepted this port, and a stored spec must stay valid. */
 export const warnOfRelayPort: WarningRule = ({ spec: { pod } }) =>
-  (pod.sidecars ?? []).flatMap(({ ports = [] }, sidecar) =>
+  usesOfPort(pod, RELAY_PORT).map((field) => ({
+    field,
+    message: `is ${RELAY_PORT}, which the agent's relay also needs, so one of them cannot listen: choose another port`,
+  }));
+
+/** The fields in which a sidecar declares this TCP port. */
+export function usesOfPort({ sidecars = [] }: Pod, port: number): readonly string[] {
+  return sidecars.flatMap(({ ports = [] }, sidecar) =>
     ports.flatMap(({ containerPort, protocol = 'TCP' }, index) =>
-      containerPort === RELAY_PORT && protocol === 'TCP'
-        ? {
-            field: `spec.pod.sidecars[${sidecar}].ports[${index}].containerPort`,
-            message: `is ${RELAY_PORT}, which the agent's relay also needs, so one of them cannot listen: choose another port`,
-          }
+      containerPort === port && protocol === 'TCP'
+        ? `spec.pod.sidecars[${sidecar}].ports[${index}].containerPort`
         : [],
     ),
   );
+}
 
 function reserved(field: string, what: string | number): FieldProblem {
   return forbidden(field, `${what} is reserved by the operator: choose another one`);

@@ -5,6 +5,7 @@ import type { FieldProblem } from '../schema/field-problem.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import { ONE_CERTIFICATE_SOURCE } from '../v1/tls.ts';
 import type { ProblemRule } from './rule.ts';
+import { forbidden, invalid } from './problems.ts';
 
 const LABEL = '[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?';
 /** A last label of digits would be a mistyped IP address. */
@@ -12,26 +13,19 @@ const DNS_NAME = new RegExp(`^(?:\\*\\.${LABEL}\\.)?(?:${LABEL}\\.)*(?!\\d+$)${L
 
 export const checkTls: ProblemRule = ({ metadata, spec: { tls = {}, routing } }) => {
   const problems: FieldProblem[] = [];
-  const add = (field: string, reason: FieldProblem['reason'], message: string): void => {
-    problems.push({ field: `spec.tls.${field}`, reason, message });
-  };
   if (tls.secretName !== undefined && tls.certManager !== undefined)
-    add('certManager', 'FieldValueForbidden', ONE_CERTIFICATE_SOURCE);
+    problems.push(forbidden('spec.tls.certManager', ONE_CERTIFICATE_SOURCE));
   const generated = ['tls', 'ca', 'internal', 'credentials'].map((it) => `${metadata.name}-${it}`);
   if (routing?.proxy?.enabled) generated.push(proxyName(metadata.name));
-  if (generated.includes(tls.secretName ?? ''))
-    add(
-      'secretName',
-      'FieldValueInvalid',
-      'is a Secret that the operator generates: use another name',
-    );
+  if (generated.includes(tls.secretName ?? '')) {
+    const message = 'is a Secret that the operator generates: use another name';
+    problems.push(invalid('spec.tls.secretName', message));
+  }
   for (const [index, name] of (tls.extraNames ?? []).entries()) {
     if (isIP(name) || DNS_NAME.test(name)) continue;
-    add(
-      `extraNames[${index}]`,
-      'FieldValueInvalid',
-      'must be a lowercase DNS name or an IP address, without a port, such as db.example.com',
-    );
+    const message =
+      'must be a lowercase DNS name or an IP address, without a port, such as db.example.com';
+    problems.push(invalid(`spec.tls.extraNames[${index}]`, message));
   }
   return problems;
 };
