@@ -7,7 +7,7 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Accounts, readMarkedAccounts } from '@radondb/mysql/accounts';
-import { STATUS_MANAGER } from '../../../controller/src/kinds/cluster/reconcile.ts';
+import { STATUS_MANAGER } from '../../../controller/src/kinds/apply-status.ts';
 import { readConfig } from '../../../webhook/src/config.ts';
 import { apiServerLookUp } from '../../../webhook/src/look-up/api-server-look-up.ts';
 import {

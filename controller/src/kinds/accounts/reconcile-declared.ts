@@ -33,9 +33,7 @@ import {
   ACCOUNT_REASONS as R,
 } from './reasons.ts';
 import { conditionsOf, type Verdict } from './verdict.ts';
-
-export const FIELD_MANAGER = 'radondb-controller';
-const STATUS_MANAGER = 'radondb-controller-status';
+import { applyStatus, FIELD_MANAGER } from '../apply-status.ts';
 
 export interface DeclaredDeps {
   /** From the caches. */
@@ -255,8 +253,7 @@ class Run {
     verdict: Verdict,
     fields: Readonly<Record<string, unknown>> | null,
   ): Promise<void> {
-    const { apiVersion, kind, metadata } = this.#object;
-    const { name, namespace = 'default', generation, resourceVersion } = metadata;
+    const { generation, resourceVersion } = this.#object.metadata;
     const before = recordOf(this.#object['status']);
     const { conditions: known, observedGeneration: _known, ...kept } = before;
     const reported = this.#published?.verdict ? { ...verdict, keepsReady: false } : verdict;
@@ -281,13 +278,8 @@ class Run {
     if (verdict.state === 'stalled' && !isAlreadyStalled(before, verdict))
       this.#recordEvent('Warning', E.stalled, verdict.message);
     const { client } = this.#deps;
-    const object = { apiVersion, kind, metadata: { name, namespace, resourceVersion }, status };
-    const written = await client.apply(this.#kind.resource, object, {
-      signal: this.#signal,
-      fieldManager: STATUS_MANAGER,
-      force: true,
-      subresource: 'status',
-    });
+    const options = { signal: this.#signal, resourceVersion };
+    const written = await applyStatus(client, this.#kind.resource, this.#object, status, options);
     const hasChanged = written.metadata.resourceVersion !== resourceVersion;
     this.#memory.replacedVersion = hasChanged ? resourceVersion : undefined;
   }

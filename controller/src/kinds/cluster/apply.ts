@@ -42,9 +42,8 @@ import { sendStage } from './restore/stage.ts';
 import { applicationNames } from './secrets/credentials.ts';
 import { newInternalPasswords, newPassword } from './secrets/generate.ts';
 import { applyClaim, createClaim, deleteClaim } from './storage/carry-out.ts';
+import { FIELD_MANAGER } from '../apply-status.ts';
 
-/** With a single field manager, server-side apply removes the fields that are no longer sent. */
-export const FIELD_MANAGER = 'radondb-controller';
 const SWITCHOVER_MS = 40_000;
 const CONFIGURE_MS = 10_000;
 const SETTINGS_FAILED = { reason: EVENT_REASONS.settingsFailed, action: 'Configure' };

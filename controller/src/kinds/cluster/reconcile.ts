@@ -10,9 +10,7 @@ import {
   type EventRecorder,
   type KubeObject,
   type KubeReader,
-  type KubeWriter,
   nameOfKey,
-  type ObjectToWrite,
   type Reconcile,
   type ReconcileResult,
 } from '@radondb/kube';
@@ -29,9 +27,8 @@ import { ScratchExpiry } from './restore/scratch-expiry.ts';
 import { SwitchoverBackoff } from './rollout/switchover-backoff.ts';
 import { fleetRequeueMs } from './stages/requeue.ts';
 import { DisconnectionEvents } from './status/disconnection-events.ts';
+import { applyStatus } from '../apply-status.ts';
 
-/** The status has a different field manager than the child objects. */
-export const STATUS_MANAGER = 'radondb-controller-status';
 /** How often fields that change constantly, such as GTIDs and lag, are written. */
 const VOLATILE_EVERY_MS = 30_000;
 const SOON_MS = 1_000;
@@ -115,7 +112,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     );
     const isDue = observation.nowMs - (writtenAt.get(key) ?? 0) >= VOLATILE_EVERY_MS;
     if (!signal.aborted && isWorthWriting(cluster, status, isDue)) {
-      await writeStatus(deps.client, cluster, status, signal);
+      await applyStatus(deps.client, MYSQL_CLUSTERS, cluster, status, { signal });
       writtenAt.set(key, observation.nowMs);
     }
     // Backups and accounts do not depend on a refused object.
@@ -258,21 +255,4 @@ function withoutVolatileFields(status: MysqlClusterStatus | undefined): unknown 
     estimatedFailover: undefined,
   };
   return { ...status, ...coarse };
-}
-
-async function writeStatus(
-  client: KubeWriter,
-  cluster: KubeObject,
-  status: MysqlClusterStatus,
-  signal: AbortSignal,
-): Promise<void> {
-  const { apiVersion, kind, metadata } = cluster;
-  const { name, namespace = 'default' } = metadata;
-  const object: ObjectToWrite = { apiVersion, kind, metadata: { name, namespace }, status };
-  await client.apply(MYSQL_CLUSTERS, object, {
-    signal,
-    fieldManager: STATUS_MANAGER,
-    force: true,
-    subresource: 'status',
-  });
 }

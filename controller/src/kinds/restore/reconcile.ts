@@ -19,9 +19,8 @@ import type { KindContext } from '../kind.ts';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { missingOrigin, restoreIdOf } from './origin.ts';
 import { failed, planRestore, type RestoreStep, type SeenCluster } from './plan.ts';
+import { applyStatus, FIELD_MANAGER } from '../apply-status.ts';
 
-const FIELD_MANAGER = 'radondb-controller';
-const STATUS_MANAGER = 'radondb-controller-status';
 const CALL_MS = 20_000;
 const BUSY_MS = 500;
 const IDLE_MS = 30_000;
@@ -165,17 +164,13 @@ async function store(
   step: RestoreStep | null,
   signal: AbortSignal,
 ): Promise<void> {
-  const { apiVersion, kind, status: before } = restore;
-  const { name, namespace = 'default', generation, resourceVersion } = restore.metadata;
+  const { status: before } = restore;
+  const { generation, resourceVersion } = restore.metadata;
   const time = { before: before?.conditions ?? [], generation, now: new Date(now()).toISOString() };
   const fields = step && { ...step.fields, conditions: conditionsOf(step.verdict, time) };
   const status = { ...(fields ?? before), ...(generation && { observedGeneration: generation }) };
   if (isDeepStrictEqual(before, status)) return;
-  await client.apply(
-    RESTORES,
-    { apiVersion, kind, metadata: { name, namespace, resourceVersion }, status },
-    { signal, fieldManager: STATUS_MANAGER, force: true, subresource: 'status' },
-  );
+  await applyStatus(client, RESTORES, restore, status, { signal, resourceVersion });
   if (step === null || step.fields.phase === before?.phase) return;
   const isFailed = step.fields.phase === 'Failed';
   events.record({

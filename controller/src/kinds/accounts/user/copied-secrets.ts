@@ -17,8 +17,8 @@ import { storedStatus } from '../../cluster/facts/stored-status.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { covers } from '../../cluster/resources/covers.ts';
 import { stamped } from '../../stamped.ts';
-import { FIELD_MANAGER } from '../reconcile-declared.ts';
 import { copiedMarks, type Endpoint, secretText } from './connection-secret.ts';
+import { FIELD_MANAGER } from '../../apply-status.ts';
 
 type Texts = Readonly<Record<string, string>>;
 

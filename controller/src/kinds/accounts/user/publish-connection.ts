@@ -6,7 +6,7 @@ import { SECRETS } from '@radondb/kube/resources';
 import { covers } from '../../cluster/resources/covers.ts';
 import { RETRY_MS } from '../outcome.ts';
 import { ACCOUNT_EVENT_REASONS as E, ACCOUNT_REASONS as R } from '../reasons.ts';
-import { type DeclaredDeps, FIELD_MANAGER, type Published } from '../reconcile-declared.ts';
+import type { DeclaredDeps, Published } from '../reconcile-declared.ts';
 import {
   connectionMetadata,
   connectionTexts,
@@ -14,6 +14,7 @@ import {
   secretText,
 } from './connection-secret.ts';
 import type { UserObservation } from './observe.ts';
+import { FIELD_MANAGER } from '../../apply-status.ts';
 
 const UNBOUND = { binding: undefined };
 

@@ -1,11 +1,12 @@
 /** Stores `status.operations`, and then sends the call to an agent that is due. */
 import type { OperationStatus } from '@radondb/api';
-import type { KubeObject, KubeWriter, ObjectToWrite } from '@radondb/kube';
+import type { KubeObject, KubeWriter } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { PlannedEvent } from '../actions.ts';
 import type { CallContext, OperationOrder } from './operation.ts';
 import { eventOf } from './record.ts';
 import { operationNamed } from './table.ts';
+import { applyStatus } from '../../apply-status.ts';
 
 /** A separate field manager, so that writing the rest of the status leaves this list alone. */
 export const OPERATIONS_MANAGER = 'radondb-controller-operations';
@@ -27,7 +28,8 @@ export async function storeOperations(
   signal: AbortSignal,
 ): Promise<void> {
   const { resourceVersion } = cluster.metadata;
-  await writeOperations(client, cluster, { records, resourceVersion }, signal);
+  const options = { signal, resourceVersion, fieldManager: OPERATIONS_MANAGER };
+  await applyStatus(client, MYSQL_CLUSTERS, cluster, { operations: records }, options);
 }
 
 export async function orderOperation(
@@ -39,35 +41,9 @@ export async function orderOperation(
   const { call, action } = operationNamed(request.operation);
   const result = (await call?.send(record, request, context)) ?? record;
   if (result === record) return;
-  const all = records.map((it) => (it === record ? result : it));
-  await writeOperations(deps.client, cluster, { records: all }, context.signal);
+  const operations = records.map((it) => (it === record ? result : it));
+  const options = { signal: context.signal, fieldManager: OPERATIONS_MANAGER };
+  await applyStatus(deps.client, MYSQL_CLUSTERS, cluster, { operations }, options);
   const event = eventOf(result, action);
   if (event !== null) deps.record(event);
-}
-
-async function writeOperations(
-  client: Pick<KubeWriter, 'apply'>,
-  { apiVersion, kind, metadata }: KubeObject,
-  {
-    records,
-    resourceVersion,
-  }: {
-    readonly records: readonly OperationStatus[];
-    readonly resourceVersion?: string;
-  },
-  signal: AbortSignal,
-): Promise<void> {
-  const { name, namespace = 'default' } = metadata;
-  const object: ObjectToWrite = {
-    apiVersion,
-    kind,
-    metadata: { name, namespace, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
-    status: { operations: records },
-  };
-  await client.apply(MYSQL_CLUSTERS, object, {
-    signal,
-    fieldManager: OPERATIONS_MANAGER,
-    force: true,
-    subresource: 'status',
-  });
 }
