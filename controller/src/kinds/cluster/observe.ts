@@ -12,7 +12,6 @@ import {
   internalSecretName,
   linkServiceName,
   type MemberReport,
-  type MysqlClusterStatus,
   membersServiceName,
   possibleMembers,
   primaryServiceName,
@@ -45,6 +44,7 @@ import { observeSnapshots } from './storage/observe-snapshots.ts';
 import { observeServerSource } from './tls/observe.ts';
 import { mysqlImagesFor } from './upgrade/default-image.ts';
 import { observeUpgrade } from './upgrade/observe.ts';
+import { storedStatus } from './facts/stored-status.ts';
 
 /** A frozen agent (SIGSTOP) accepts the connection but never answers. */
 const ANSWER_WITHIN_MS = 1_500;
@@ -92,7 +92,7 @@ export async function observe(
     ...(await observeNodes(deps.client, { cluster, objects }, signal)),
     ...(await observeZones(deps.client, { cluster, objects, nowMs }, signal)),
   };
-  const before = (cluster['status'] as MysqlClusterStatus | undefined)?.primary;
+  const before = storedStatus(seen).primary;
   const askedAtMs = deps.now();
   const reports = await Promise.all(
     possibleMembers(cluster.metadata.name)

@@ -13,7 +13,6 @@ import {
   LATEST_DEFAULTS_VERSION,
   MAX_VOTERS,
   type MysqlCluster,
-  type MysqlClusterStatus,
   memberNames,
   parseClusterConfig,
   readersSetName,
@@ -30,6 +29,7 @@ import { CLUSTER_ID_LABEL, DEFAULTS_VERSION_LABEL } from './resources/metadata.t
 import { firstMembers, type PersistedDecisions, readersOf } from './resources/model-of.ts';
 import { needsSourceClaim } from './restore/source-claim.ts';
 import { temporaryMemberOf, votersNeeded } from './storage/state.ts';
+import { storedStatus } from './facts/stored-status.ts';
 
 export interface PersistedState extends PersistedDecisions {
   /** The MySQL series in the ConfigMap, or null if there is no ConfigMap. */
@@ -88,7 +88,7 @@ function recordedDecisions(
       defaultsVersion: found.defaultsVersion ?? FIRST_DEFAULTS_VERSION,
       version: found.mysql.version,
       ...(temporaryMember && { temporaryMember }),
-      ...(isStandby(observation) && { isStandby: true }),
+      ...(storedStatus(observation).sites?.role === 'Standby' && { isStandby: true }),
     };
   }
   const volumes = volumesOf(observation);
@@ -188,14 +188,9 @@ export function readConfig({ cluster, objects }: Observation): ClusterConfig | n
   }
 }
 
-function isStandby({ cluster }: Observation): boolean {
-  return (cluster['status'] as MysqlClusterStatus | undefined)?.sites?.role === 'Standby';
-}
-
 /** Once a primary has opened, a member without a raft log must join instead of bootstrapping. */
 function hasOpened({ cluster, reports }: Observation): boolean {
-  const status = cluster['status'] as MysqlClusterStatus | undefined;
-  if ((status?.epoch ?? 0) > 0) return true;
+  if ((storedStatus({ cluster }).epoch ?? 0) > 0) return true;
   return [...reports.values()].some((report) => report !== null && report.log.phase === 'open');
 }
 

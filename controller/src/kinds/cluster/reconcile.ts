@@ -28,6 +28,7 @@ import { SwitchoverBackoff } from './rollout/switchover-backoff.ts';
 import { fleetRequeueMs } from './stages/requeue.ts';
 import { DisconnectionEvents } from './status/disconnection-events.ts';
 import { applyStatus } from '../apply-status.ts';
+import { storedStatus } from './facts/stored-status.ts';
 
 /** How often fields that change constantly, such as GTIDs and lag, are written. */
 const VOLATILE_EVERY_MS = 30_000;
@@ -191,7 +192,7 @@ export function isWorthWriting(
   status: MysqlClusterStatus,
   isDue: boolean,
 ): boolean {
-  const { operations: _others, ...before } = (cluster['status'] ?? {}) as MysqlClusterStatus;
+  const { operations: _others, ...before } = storedStatus({ cluster });
   if (isDeepStrictEqual(withRoughLatencies(before), withRoughLatencies(status))) return false;
   if (isDue || hasEstimateChanged(before, status)) return true;
   return !isDeepStrictEqual(withoutVolatileFields(before), withoutVolatileFields(status));

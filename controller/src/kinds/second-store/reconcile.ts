@@ -18,12 +18,11 @@ import { type BackupDeps, FIELD_MANAGER } from '../backup/reconcile.ts';
 import { isStandby, readSourceCluster, type SourceCluster } from '../backup/source-cluster.ts';
 import { originOf } from '../cluster/copy/origin.ts';
 import { isStoreOfOriginal } from '../cluster/copy/suspended.ts';
-import { storedStatus } from '../cluster/facts/stored-status.ts';
+import { storedStatus, withAddedConditions } from '../cluster/facts/stored-status.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { readConfig } from '../cluster/persisted-state.ts';
 import { copyAccountName } from '../cluster/resources/service-account.ts';
 import { agentImageFor } from '../cluster/rollout/agent-image.ts';
-import { stamped } from '../stamped.ts';
 import { backupsOf } from '../stored-backups.ts';
 import { backupCopied, COPY_REASONS } from './condition.ts';
 import { copyJob, copyJobName, runOf } from './job.ts';
@@ -45,15 +44,13 @@ export async function prepareSecondStore(
   signal: AbortSignal,
 ): Promise<SecondStoreStep> {
   const { cluster: object, nowMs } = observation;
-  const { name, namespace = 'default', uid, generation } = object.metadata;
+  const { name, namespace = 'default', uid } = object.metadata;
   const job = deps.read(JOBS, { namespace, name: copyJobName(name) });
   const stop = () => deleteJob(deps, job, signal);
   const asked = (object['spec'] as SourceCluster['object']['spec'] | undefined)?.backup?.copy;
   if (asked === undefined || isStandby(status)) return { status, act: stop };
-  const withCondition = (draft: ConditionDraft): MysqlClusterStatus => {
-    const condition = stamped(draft, storedStatus(observation).conditions, generation, nowMs);
-    return { ...status, conditions: [...(status.conditions ?? []), condition] };
-  };
+  const withCondition = (draft: ConditionDraft): MysqlClusterStatus =>
+    withAddedConditions(observation, status, [draft]);
   const key = keyOf(object.metadata);
   const settings = settingsOf(observation, readSourceCluster(deps.read, key));
   if ('reason' in settings)

@@ -9,10 +9,9 @@ import { targetOf } from '@radondb/kube/clusters';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
 import { contentDigest } from '../../../content-digest.ts';
-import { storedStatus } from '../../cluster/facts/stored-status.ts';
+import { storedStatus, withAddedConditions } from '../../cluster/facts/stored-status.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { persistedState } from '../../cluster/persisted-state.ts';
-import { stamped } from '../../stamped.ts';
 import { moveRequest } from '../copies.ts';
 import { activeSiteOf } from '../observe-cluster.ts';
 import { checkFailed, conditionsOf, eventsOf, type SweepEvent } from './describe.ts';
@@ -67,11 +66,8 @@ export class AccountSweeps {
       before.filter(({ type, status: is }) => types.includes(type) && is !== 'Unknown');
     // The active site reports on the accounts.
     const found = status.sites?.role === 'Standby' ? [] : last;
-    const { generation } = observation.cluster.metadata;
-    const added = types
-      .flatMap((type) => found.find((it) => it.type === type) ?? [])
-      .map((draft) => stamped(draft, before, generation, observation.nowMs));
-    return { ...status, conditions: [...(status.conditions ?? []), ...added] };
+    const drafts = types.flatMap((type) => found.find((it) => it.type === type) ?? []);
+    return withAddedConditions(observation, status, drafts);
   }
 
   /**

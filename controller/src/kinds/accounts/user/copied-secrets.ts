@@ -13,10 +13,9 @@ import type { ConditionDraft } from '@radondb/api/status';
 import { ApiError, type KubeObject, type KubeWriter } from '@radondb/kube';
 import { secretTexts } from '@radondb/kube/clusters';
 import { SECRETS } from '@radondb/kube/resources';
-import { storedStatus } from '../../cluster/facts/stored-status.ts';
+import { withAddedConditions } from '../../cluster/facts/stored-status.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { covers } from '../../cluster/resources/covers.ts';
-import { stamped } from '../../stamped.ts';
 import { copiedMarks, type Endpoint, secretText } from './connection-secret.ts';
 import { FIELD_MANAGER } from '../../apply-status.ts';
 
@@ -36,7 +35,7 @@ export async function redirectSecrets(
   signal: AbortSignal,
 ): Promise<MysqlClusterStatus> {
   if (status.copy === undefined) return status;
-  const { name, namespace = 'default', generation } = observation.cluster.metadata;
+  const { name, namespace = 'default' } = observation.cluster.metadata;
   const local = (await observation.operator.localEndpoint?.({ namespace, name })) ?? null;
   const copy = { observation, former: status.copy.formerNamespaces, local };
   const refused: string[] = [];
@@ -62,9 +61,7 @@ export async function redirectSecrets(
     reason: 'SecretNotWritten',
     message: `Cannot update Secret ${refused.toSorted().join(', ')}, so applications may still connect to the original cluster. If a Secret is immutable, create it again without that field.`,
   };
-  const before = storedStatus(observation).conditions ?? [];
-  const condition = stamped(draft, before, generation, observation.nowMs);
-  return { ...status, conditions: [...(status.conditions ?? []), condition] };
+  return withAddedConditions(observation, status, [draft]);
 }
 
 interface Copy {

@@ -1,5 +1,7 @@
-import type { MysqlClusterStatus } from '@radondb/api';
+import type { MysqlClusterStatus, ClusterCondition } from '@radondb/api';
 import type { Observation } from '../observation.ts';
+import type { ConditionDraft } from '@radondb/api/status';
+import { stamped } from '../../stamped.ts';
 
 export function storedStatus({ cluster }: Pick<Observation, 'cluster'>): MysqlClusterStatus {
   return (cluster['status'] ?? {}) as MysqlClusterStatus;
@@ -8,4 +10,19 @@ export function storedStatus({ cluster }: Pick<Observation, 'cluster'>): MysqlCl
 /** The reason that a condition had before this reconcile. */
 export function storedReason(observation: Observation, type: string): string | undefined {
   return storedStatus(observation).conditions?.find((it) => it.type === type)?.reason;
+}
+
+/** Keeps the transition time of the stored condition if its status is the same. */
+export function stampedFor(observation: Observation, draft: ConditionDraft): ClusterCondition {
+  const { cluster, nowMs } = observation;
+  return stamped(draft, storedStatus(observation).conditions, cluster.metadata.generation, nowMs);
+}
+
+export function withAddedConditions(
+  observation: Observation,
+  status: MysqlClusterStatus,
+  drafts: readonly ConditionDraft[],
+): MysqlClusterStatus {
+  const added = drafts.map((draft) => stampedFor(observation, draft));
+  return { ...status, conditions: [...(status.conditions ?? []), ...added] };
 }

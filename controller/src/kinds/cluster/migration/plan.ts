@@ -2,7 +2,7 @@
  * `spec.bootstrap.migrate`: the members do the work, and the controller keeps them informed. Pure.
  */
 
-import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
+import type { CompleteMysqlCluster, MemberReport } from '@radondb/api';
 import type { MigrationProblem, MigrationReport } from '@radondb/api/agent-protocol';
 import { describeMigrationProgress, latestReport } from '@radondb/api/status';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
@@ -31,7 +31,7 @@ export function planMigration(
   cluster: CompleteMysqlCluster | null,
   revisions?: Revisions,
 ): FeaturePlan {
-  const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.migration;
+  const before = storedStatus(observation).migration;
   const reported = isMigrationOver(before) ? before : statusOf(observation, before);
   if (reported === undefined) return {};
   const awaited = awaitedRestarts(observation, revisions);

@@ -5,7 +5,7 @@ import type { ConditionType } from '@radondb/api/status';
 import { ApiError } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from '../actions.ts';
-import { storedStatus } from '../facts/stored-status.ts';
+import { storedStatus, stampedFor } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 
 const TYPE = 'ResourcesRefused';
@@ -47,19 +47,11 @@ export function withRefusals(
     const kept = isComplete ? [] : before.filter(({ type }) => type === TYPE);
     return kept.length === 0 ? status : { ...status, conditions: [...conditions, ...kept] };
   }
-  const { name, generation } = observation.cluster.metadata;
   const quotes = [...refused].map(([what, why]) => `${what}: ${why.slice(0, QUOTED_CHARACTERS)}`);
-  const conditionOf = (type: ConditionType, value: 'True' | 'False') => ({
-    type,
-    status: value,
-    reason: EVENT_REASONS.applyFailed,
-    message: `The API server has refused ${quotes.join('; and ')}`,
-    lastTransitionTime:
-      before.find((it) => it.type === type && it.status === value)?.lastTransitionTime ??
-      observation.now,
-    ...(generation !== undefined && { observedGeneration: generation }),
-  });
-  const writes = primaryServiceName(name);
+  const message = `The API server has refused ${quotes.join('; and ')}`;
+  const conditionOf = (type: ConditionType, value: 'True' | 'False') =>
+    stampedFor(observation, { type, status: value, reason: EVENT_REASONS.applyFailed, message });
+  const writes = primaryServiceName(observation.cluster);
   const lacksEndpoint =
     refused.has(`Service ${writes}`) && !observation.objects.has(objectKey('Service', writes));
   const others = conditions.map((it) =>

@@ -16,6 +16,7 @@ import { chooseSurvivor } from '@radondb/api/status';
 import type { OperationsInput } from './operation.ts';
 import { lastEpoch } from './recover.ts';
 import { BY_POLICY, hasMajority, mayDegrade, runningRecovery } from './recovery-request.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 
 /** The policy's decision for a cluster without a majority. */
 export interface QuorumLoss {
@@ -62,7 +63,7 @@ function countDown(
   input: OperationsInput,
 ): QuorumLoss {
   const { member, term, timeout } = loss;
-  const before = (input.cluster['status'] as MysqlClusterStatus | undefined)?.quorumLoss;
+  const before = storedStatus(input).quorumLoss;
   // With pre-vote, only a majority can start a raft term. A new term thus shows that the majority
   // was back, perhaps while the controller was down.
   const since = before?.term === term ? before.since : input.now;

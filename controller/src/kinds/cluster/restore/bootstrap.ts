@@ -8,7 +8,6 @@ import {
   type CompleteMysqlCluster,
   claimName,
   type MemberReport,
-  type MysqlClusterStatus,
   targetOrDefault,
 } from '@radondb/api';
 import type { RestoreReport } from '@radondb/api/agent-protocol';
@@ -57,7 +56,7 @@ export function planBootstrap(
   cluster: CompleteMysqlCluster | null,
   persisted: PersistedState | null,
 ): BootstrapPlan {
-  const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.restore;
+  const before = storedStatus(observation).restore;
   const only = (status: BootstrapStatus | undefined): BootstrapPlan => ({ status, actions: [] });
   if (cluster?.spec.bootstrap?.restore === undefined || persisted === null || isOver(before))
     return only(before);

@@ -1,12 +1,13 @@
 /** Brings `spec.sites` to the running agents. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import type { CompleteMysqlCluster, FieldProblem, MysqlClusterStatus } from '@radondb/api';
+import type { CompleteMysqlCluster, FieldProblem } from '@radondb/api';
 import { checkSitesChange } from '@radondb/api/validate';
 import type { Action } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { readConfig } from '../persisted-state.ts';
 import { siteSettings } from '../resources/link.ts';
 import type { ClusterModel } from '../resources/model.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 
 /** A promotion must not wait for a rollout, so outdated pods and starting servers are told too. */
 export function planSites({ reports }: Observation, model: ClusterModel): readonly Action[] {
@@ -25,6 +26,6 @@ export function checkPersistedSites(
 ): readonly FieldProblem[] {
   const config = readConfig(observation);
   if (config === null) return [];
-  const { sites } = (observation.cluster['status'] ?? {}) as MysqlClusterStatus;
+  const { sites } = storedStatus(observation);
   return checkSitesChange(config.sites, spec.sites, sites?.role === 'Standby');
 }

@@ -44,6 +44,7 @@ import { memoryConditions } from './memory.ts';
 import { withOomCauses } from './out-of-memory.ts';
 import { placementConditions } from './placement.ts';
 import { stuckPodConditions } from './stuck-pods.ts';
+import { stampedFor } from '../facts/stored-status.ts';
 
 export interface ClusterStatusInput {
   readonly observation: Observation;
@@ -144,8 +145,6 @@ function conditions(
 ): ClusterCondition[] {
   const { observation } = input;
   const { restore, migration } = input.features.fields;
-  const { generation } = observation.cluster.metadata;
-  const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.conditions;
   const drafts = new Map<string, ConditionDraft>(computed.conditions?.map((it) => [it.type, it]));
   const changed = [
     ...missingLabelConditions(input, computed),
@@ -176,17 +175,9 @@ function conditions(
   if (input.cluster?.spec.bootstrap?.restore === undefined) drafts.delete('EventsHeld');
   for (const draft of stuckPodConditions(observation, drafts)) drafts.set(draft.type, draft);
   if (proxy.notReady && drafts.get('Ready')?.status === 'True') drafts.set('Ready', proxy.notReady);
-  return [...drafts.values()].map(({ type, status, reason, message }) => {
-    const known = before?.find((condition) => condition.type === type);
-    return {
-      type,
-      status,
-      reason,
-      message,
-      lastTransitionTime: known?.status === status ? known.lastTransitionTime : observation.now,
-      ...(generation === undefined ? {} : { observedGeneration: generation }),
-    };
-  });
+  return [...drafts.values()].map(({ type, status, reason, message }) =>
+    stampedFor(observation, { type, status, reason, message }),
+  );
 }
 
 /** Sets Ready to False if the primary's agent cannot write the label that the Service selects. */
