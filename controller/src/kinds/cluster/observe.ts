@@ -32,7 +32,6 @@ import { aheadMsOf } from './facts/clocks.ts';
 import { observeMigration } from './migration/settings.ts';
 import type { Observation } from './observation.ts';
 import { observeProxy, type ProxyPods } from './proxy/observe.ts';
-import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { proxyPolicyName } from './resources/proxy.ts';
 import { copyAccountName } from './resources/service-account.ts';
@@ -45,6 +44,7 @@ import { observeServerSource } from './tls/observe.ts';
 import { mysqlImagesFor } from './upgrade/default-image.ts';
 import { observeUpgrade } from './upgrade/observe.ts';
 import { storedStatus } from './facts/stored-status.ts';
+import { backupPolicyName } from './resources/network-policy.ts';
 
 /** A frozen agent (SIGSTOP) accepts the connection but never answers. */
 const ANSWER_WITHIN_MS = 1_500;

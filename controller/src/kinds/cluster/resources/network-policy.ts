@@ -12,6 +12,7 @@ import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { memberSelector, objectOf, proxySelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { proxyPolicyName } from './proxy.ts';
+import { JOB_PROGRESS_PORT } from '@radondb/api/backup';
 
 /** Label of the controller's pods. */
 export const CONTROLLER_LABELS = Object.freeze({ 'app.kubernetes.io/name': 'radondb-controller' });
@@ -23,6 +24,13 @@ export const CONTROLLER_LABELS = Object.freeze({ 'app.kubernetes.io/name': 'rado
 export function hasNetworkPolicy({ networkPolicy: spec, defaultsVersion }: ClusterModel): boolean {
   if (spec === undefined) return versionedDefaults(defaultsVersion).openNetworkPolicy;
   return spec.enabled !== false;
+}
+
+export function networkPolicies(model: ClusterModel): readonly DesiredObject[] {
+  if (!hasNetworkPolicy(model)) return [];
+  const ofJobs = model.backup ? [backupNetworkPolicy(model)] : [];
+  const ofProxy = model.routing.proxy?.enabled ? [proxyNetworkPolicy(model)] : [];
+  return [networkPolicy(model), ...ofJobs, ...ofProxy];
 }
 
 /**
@@ -66,28 +74,17 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
           ...rule(spec.clients ?? [], [...mysql, ...sidecars]),
           ...rule(spec.metrics ?? [], [...portsOf('metrics'), ...exporter, ...sidecars]),
         ];
-  return objectOf({
-    resource: NETWORK_POLICIES,
-    model,
-    name: statefulSetName(model.name),
-    fields: { spec: { podSelector: members.podSelector, policyTypes: ['Ingress'], ingress } },
-  });
+  return policyOf(model, statefulSetName(model.name), memberSelector(model), ingress);
 }
 
 /** The controller asks the metrics port which certificates a proxy has loaded. */
-export function proxyNetworkPolicy(model: ClusterModel): DesiredObject {
+function proxyNetworkPolicy(model: ClusterModel): DesiredObject {
   const { networkPolicy: spec } = model;
   const ingress = [
     ...rule(spec && (spec.clients ?? []), portsOf('primaryProxy', 'replicasProxy')),
     ...rule(spec && [controllerPeer(model), ...(spec.metrics ?? [])], portsOf('metrics')),
   ];
-  const podSelector = { matchLabels: proxySelector(model) };
-  return objectOf({
-    resource: NETWORK_POLICIES,
-    model,
-    name: proxyPolicyName(model.name),
-    fields: { spec: { podSelector, policyTypes: ['Ingress'], ingress } },
-  });
+  return policyOf(model, proxyPolicyName(model.name), proxySelector(model), ingress);
 }
 
 /**
@@ -113,7 +110,7 @@ function tcp(port: number) {
   return { protocol: 'TCP', port };
 }
 
-export function controllerPeer(model: ClusterModel) {
+function controllerPeer(model: ClusterModel) {
   return {
     namespaceSelector: {
       matchLabels: { 'kubernetes.io/metadata.name': model.operator.namespace },
@@ -124,4 +121,25 @@ export function controllerPeer(model: ClusterModel) {
 
 function portsOf(...names: readonly MemberPortName[]) {
   return names.map((name) => tcp(MEMBER_PORTS[name]));
+}
+
+/** No cluster name contains a dot, so this cannot be the policy of another cluster. */
+export function backupPolicyName(cluster: string): string {
+  return `${cluster}.backup`;
+}
+
+/** Only the controller may connect to a backup Job, and only to read its progress. */
+function backupNetworkPolicy(model: ClusterModel): DesiredObject {
+  const ingress = rule([controllerPeer(model)], [tcp(JOB_PROGRESS_PORT)]);
+  return policyOf(model, backupPolicyName(model.name), backupPodLabels(model.name), ingress);
+}
+
+function policyOf(
+  model: ClusterModel,
+  name: string,
+  matchLabels: object,
+  ingress: readonly object[],
+): DesiredObject {
+  const spec = { podSelector: { matchLabels }, policyTypes: ['Ingress'], ingress };
+  return objectOf({ resource: NETWORK_POLICIES, model, name, fields: { spec } });
 }

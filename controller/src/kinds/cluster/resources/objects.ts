@@ -1,15 +1,9 @@
 /** The desired objects of a cluster, except its Secrets, in the order of their creation. */
 import { anyService } from './any-service.ts';
-import { backupNetworkPolicy } from './backup-network-policy.ts';
 import { configMap } from './config-map.ts';
 import { linkService } from './link.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
-import {
-  controllerPeer,
-  hasNetworkPolicy,
-  networkPolicy,
-  proxyNetworkPolicy,
-} from './network-policy.ts';
+import { networkPolicies } from './network-policy.ts';
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
 import { copyServiceAccount, role, roleBinding, serviceAccount } from './service-account.ts';
 import { binlogService, membersService, primaryService, replicasService } from './services.ts';
@@ -36,11 +30,4 @@ export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
     statefulSet(model),
     ...readersSet(model),
   ];
-}
-
-function networkPolicies(model: ClusterModel): readonly DesiredObject[] {
-  if (!hasNetworkPolicy(model)) return [];
-  const ofJobs = model.backup ? [backupNetworkPolicy(model, controllerPeer(model))] : [];
-  const ofProxy = model.routing.proxy?.enabled ? [proxyNetworkPolicy(model)] : [];
-  return [networkPolicy(model), ...ofJobs, ...ofProxy];
 }

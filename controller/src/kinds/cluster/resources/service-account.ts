@@ -66,8 +66,11 @@ export function role(model: ClusterModel): DesiredObject {
   });
 }
 
-export function roleBinding(model: ClusterModel): DesiredObject {
-  const name = statefulSetName(model.name);
+/** Binds the Role of this name to the ServiceAccount of the same name. */
+export function roleBinding(
+  model: ClusterModel,
+  name: string = statefulSetName(model.name),
+): DesiredObject {
   return objectOf({
     resource: ROLE_BINDINGS,
     model,

@@ -1,7 +1,8 @@
 import { tableRestoreName } from '@radondb/api';
-import { MYSQL_CLUSTERS, ROLE_BINDINGS, ROLES, SERVICE_ACCOUNTS } from '@radondb/kube/resources';
+import { MYSQL_CLUSTERS, ROLES, SERVICE_ACCOUNTS } from '@radondb/kube/resources';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
+import { roleBinding } from './service-account.ts';
 
 /**
  * The identity of the Job that copies tables from a scratch cluster. It reads both clusters, and it
@@ -15,14 +16,10 @@ export function tableRestoreAccess(model: ClusterModel): readonly DesiredObject[
     { ...clusters, resourceNames: [model.restoresTablesOf], verbs: ['get'] },
     { ...clusters, resourceNames: [model.name], verbs: ['get', 'patch', 'delete'] },
   ];
-  const binding = {
-    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name },
-    subjects: [{ kind: 'ServiceAccount', name, namespace: model.namespace }],
-  };
   // The account comes last, so that the Job's pod cannot start before it has its rights.
   return [
     objectOf({ resource: ROLES, model, name, fields: { rules } }),
-    objectOf({ resource: ROLE_BINDINGS, model, name, fields: binding }),
+    roleBinding(model, name),
     objectOf({ resource: SERVICE_ACCOUNTS, model, name, fields: {} }),
   ];
 }
