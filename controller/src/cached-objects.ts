@@ -5,7 +5,7 @@
  * cached-objects.test.ts checks that trimmed and complete objects produce the same plan.
  */
 
-import { recordOf } from '@radondb/api';
+import { recordOf, recordsIn } from '@radondb/api';
 import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { awaitsFiles, RESTORE_HELPER } from './kinds/cluster/copy/restoring-pods.ts';
@@ -48,7 +48,7 @@ function pod(object: KubeObject): KubeObject {
   const image = installerImageOf(object['spec']);
   const message = whyUnscheduled(object);
   const { podIP, containerStatuses } = recordOf(object['status']);
-  const statuses = (Array.isArray(containerStatuses) ? containerStatuses : []).map(recordOf);
+  const statuses = recordsIn(containerStatuses);
   return {
     apiVersion,
     kind,

@@ -1,16 +1,12 @@
 /** Velero restores the files of a volume while an init container of the pod waits. Pure. */
-import { recordOf } from '@radondb/api';
+import { recordOf, recordsIn } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import type { Observation } from '../observation.ts';
 
 export const RESTORE_HELPER = 'restore-wait';
 
 export function awaitsFiles(pod: KubeObject): boolean {
-  const helperIn = (list: unknown) =>
-    [list]
-      .flat()
-      .map(recordOf)
-      .find(({ name }) => name === RESTORE_HELPER);
+  const helperIn = (list: unknown) => recordsIn(list).find(({ name }) => name === RESTORE_HELPER);
   const { state } = helperIn(recordOf(pod['status'])['initContainerStatuses']) ?? {};
   const isDone = recordOf(recordOf(state)['terminated'])['exitCode'] === 0;
   return !isDone && helperIn(recordOf(pod['spec'])['initContainers']) !== undefined;

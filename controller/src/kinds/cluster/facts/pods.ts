@@ -1,4 +1,4 @@
-import { recordOf } from '@radondb/api';
+import { recordOf, recordsIn } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
@@ -48,7 +48,7 @@ export function podFacts(
 
 function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
   const statuses = recordOf(pod['status'])['containerStatuses'];
-  const containers = (Array.isArray(statuses) ? statuses : []).map(recordOf);
+  const containers = recordsIn(statuses);
   const mysql = containers.find((status) => status['name'] === MYSQL_CONTAINER);
   const exporter = containers.find((status) => status['name'] === EXPORTER_CONTAINER);
   const down = containers.find(
@@ -76,19 +76,16 @@ function waitsForImage({ state }: Readonly<Record<string, unknown>>): boolean {
 export function containerOf(
   status: unknown,
 ): Record<'state' | 'ended', Readonly<Record<string, unknown>>> {
-  const { containerStatuses } = recordOf(status);
-  const { state, lastState } = recordOf(
-    (Array.isArray(containerStatuses) ? containerStatuses : []).find(
-      (it) => recordOf(it)['name'] === MYSQL_CONTAINER,
-    ),
-  );
+  const { state, lastState } = mysqlAmong(recordOf(status)['containerStatuses']);
   const ended = recordOf(state)['terminated'] ?? recordOf(lastState)['terminated'];
   return { state: recordOf(state), ended: recordOf(ended) };
 }
 
 export function isPodReady(status: unknown): boolean {
   const { conditions } = recordOf(status);
-  return (Array.isArray(conditions) ? conditions : [])
-    .map(recordOf)
-    .some((it) => it['type'] === 'Ready' && it['status'] === 'True');
+  return recordsIn(conditions).some((it) => it['type'] === 'Ready' && it['status'] === 'True');
+}
+
+export function mysqlAmong(containers: unknown): Readonly<Record<string, unknown>> {
+  return recordsIn(containers).find(({ name }) => name === MYSQL_CONTAINER) ?? {};
 }

@@ -5,6 +5,7 @@ import {
   PROXY_OF_LABEL,
   proxyName,
   recordOf,
+  recordsIn,
 } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
 import { secretTexts } from '@radondb/kube/clusters';
@@ -76,12 +77,9 @@ function podsOf(observation: Observation, ready: number, wanted: number): Cause 
   const count = `${Math.min(ready, wanted)} of ${wanted} proxy pods are ready.`;
   const { conditions } = recordOf(recordOf(proxy?.deployment)['status']);
   // A quota or an image that cannot be pulled stops an update while the old pods stay ready.
-  const failure = [conditions]
-    .flat()
-    .map(recordOf)
-    .findLast(
-      ({ type, reason }) => type === 'ReplicaFailure' || reason === 'ProgressDeadlineExceeded',
-    );
+  const failure = recordsIn(conditions).findLast(
+    ({ type, reason }) => type === 'ReplicaFailure' || reason === 'ProgressDeadlineExceeded',
+  );
   if (ready >= wanted && !failure) return { reason: R.proxyAvailable, message: count };
   const hint = failure
     ? `The Deployment reports: ${String(failure['message']).slice(0, 500)}`

@@ -1,4 +1,4 @@
-import { recordOf, statefulSetName } from '@radondb/api';
+import { recordOf, statefulSetName, recordsIn } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 import { SERIES_LABEL } from '../resources/metadata.ts';
@@ -16,8 +16,8 @@ export function needsSourceClaim({ cluster, objects, reports }: Observation, cla
     reports.size > 0 && [...reports.values()].every((it) => it?.disk?.hasData === false);
   const set = objects.get(objectKey('StatefulSet', statefulSetName(cluster)));
   const { volumes } = recordOf(recordOf(recordOf(set?.['spec'])['template'])['spec']);
-  const isMounted =
-    Array.isArray(volumes) &&
-    volumes.some((it) => recordOf(recordOf(it)['persistentVolumeClaim'])['claimName'] === claim);
+  const isMounted = recordsIn(volumes).some(
+    (it) => recordOf(it['persistentVolumeClaim'])['claimName'] === claim,
+  );
   return !hasServed || isEmpty || isMounted;
 }

@@ -1,4 +1,4 @@
-import { isInDefaultRegistry, recordOf, statefulSetName } from '@radondb/api';
+import { isInDefaultRegistry, recordOf, statefulSetName, recordsIn } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 
@@ -26,7 +26,7 @@ export const INSTALLER = 'install-agent';
 
 export function installerImageOf(podSpec: unknown): string | undefined {
   const { initContainers } = recordOf(podSpec);
-  const containers = (Array.isArray(initContainers) ? initContainers : []).map(recordOf);
+  const containers = recordsIn(initContainers);
   const image = containers.find(({ name }) => name === INSTALLER)?.['image'];
   return typeof image === 'string' ? image : undefined;
 }

@@ -2,7 +2,7 @@
  * Keeps a primary's last warning about the archive, which would be lost with its pod and its
  * cluster.
  */
-import { recordOf } from '@radondb/api';
+import { recordOf, recordsIn } from '@radondb/api';
 import { ARCHIVE_INCOMPLETE } from '@radondb/api/agent-protocol';
 import type { KubeObject, Source } from '@radondb/kube';
 import type { KindContext } from '../../kind.ts';
@@ -17,8 +17,8 @@ export function reportIncompleteArchives(
   pods.onEvent(({ type, key, object: pod }) => {
     if (type !== 'deleted') return;
     const { containerStatuses } = recordOf(pod['status']);
-    for (const status of Array.isArray(containerStatuses) ? containerStatuses : []) {
-      const { message } = recordOf(recordOf(recordOf(status)['state'])['terminated']);
+    for (const { state } of recordsIn(containerStatuses)) {
+      const { message } = recordOf(recordOf(state)['terminated']);
       if (typeof message !== 'string' || !message.startsWith(PREFIX)) continue;
       const [reason, note] = [EVENT_REASONS.archiveIncomplete, message.slice(PREFIX.length)];
       events.record({ regarding: pod, type: 'Warning', reason, action: 'Backup', note });

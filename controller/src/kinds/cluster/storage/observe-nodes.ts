@@ -3,7 +3,7 @@
  * they are read only for a member that cannot be scheduled, and only if the spec asks for it.
  */
 
-import { possibleMembers, recordOf } from '@radondb/api';
+import { possibleMembers, recordOf, recordsIn } from '@radondb/api';
 import { isNotFound, type KubeObject, type KubeReader, type Selection } from '@radondb/kube';
 import { NODES, PERSISTENT_VOLUMES } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
@@ -49,7 +49,7 @@ async function whyGone(client: Reader, name: string, signal: AbortSignal): Promi
   const { items } = await client.list(NODES, node.selection, { signal });
   if (items.length === 0) return `no longer exists (${node.name})`;
   const isOff = (it: KubeObject): boolean =>
-    listOf(recordOf(it['spec'])['taints']).some(({ key }) => key === OUT_OF_SERVICE);
+    recordsIn(recordOf(it['spec'])['taints']).some(({ key }) => key === OUT_OF_SERVICE);
   return items.every(isOff) ? `is out of service (${node.name})` : null;
 }
 
@@ -58,9 +58,9 @@ export function nodeOfVolume(
   volume: KubeObject,
 ): { readonly name: string; readonly selection: Selection } | null {
   const { required } = recordOf(recordOf(volume['spec'])['nodeAffinity']);
-  const [term, ...alternatives] = listOf(recordOf(required)['nodeSelectorTerms']);
+  const [term, ...alternatives] = recordsIn(recordOf(required)['nodeSelectorTerms']);
   if (term === undefined || alternatives.length > 0) return null;
-  const requirements = [...listOf(term['matchExpressions']), ...listOf(term['matchFields'])];
+  const requirements = [...recordsIn(term['matchExpressions']), ...recordsIn(term['matchFields'])];
   for (const { key, operator, values } of requirements) {
     if (operator !== 'In' || !Array.isArray(values) || values.length !== 1) continue;
     const name = String(values[0]);
@@ -69,8 +69,4 @@ export function nodeOfVolume(
     if (NODE_LABEL.test(String(key))) return { name, selection: { labelSelector: selector } };
   }
   return null;
-}
-
-function listOf(value: unknown): readonly Readonly<Record<string, unknown>>[] {
-  return (Array.isArray(value) ? value : []).map(recordOf);
 }

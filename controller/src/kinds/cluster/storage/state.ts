@@ -6,6 +6,7 @@ import {
   readersSetName,
   recordOf,
   statefulSetName,
+  recordsIn,
 } from '@radondb/api';
 import { type ClusterView, describeMembers } from '@radondb/api/status';
 import type { VolumeReplacement } from '@radondb/api/v1';
@@ -69,9 +70,9 @@ export function podOf(
 export function whyUnscheduled(pod: KubeObject | undefined): string | null {
   if (pod === undefined || recordOf(pod['spec'])['nodeName']) return null;
   const { conditions } = recordOf(pod['status']);
-  const condition = (Array.isArray(conditions) ? conditions : [])
-    .map(recordOf)
-    .find(({ type, status }) => type === 'PodScheduled' && status === 'False');
+  const condition = recordsIn(conditions).find(
+    ({ type, status }) => type === 'PodScheduled' && status === 'False',
+  );
   return condition === undefined ? null : String(condition['message'] ?? '');
 }
 

@@ -1,6 +1,6 @@
 /** A member's volume, as its claim describes it. Pure. */
 
-import { claimName, readQuantity, recordOf } from '@radondb/api';
+import { claimName, readQuantity, recordOf, recordsIn } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
@@ -68,9 +68,9 @@ export function volumeOf({ objects }: Pick<Observation, 'objects'>, member: stri
 }
 
 function resizeOf(status: Readonly<Record<string, unknown>>): Resize {
-  const conditions = (Array.isArray(status['conditions']) ? status['conditions'] : [])
-    .map(recordOf)
-    .filter((condition) => condition['status'] === 'True');
+  const conditions = recordsIn(status['conditions']).filter(
+    (condition) => condition['status'] === 'True',
+  );
   const find = (type: RegExp) => conditions.find((it) => type.test(String(it['type'])));
   const state = String(recordOf(status['allocatedResourceStatuses'])['storage']);
   const error = find(/^(Controller|Node)ResizeError$/);

@@ -6,6 +6,7 @@ import {
   PEER_CA_FILE,
   recordOf,
   tlsSecretName,
+  recordsIn,
 } from '@radondb/api';
 import { type ConditionDraft, draftsOf } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
@@ -154,8 +155,6 @@ function issuance(cluster: string, { certificate }: ServerSource): string {
   if (certificate === null)
     return `${name} does not exist: check that cert-manager is installed, and see the events.`;
   const { conditions } = recordOf(certificate['status']);
-  const ready = (Array.isArray(conditions) ? conditions : [])
-    .map(recordOf)
-    .find(({ type }) => type === 'Ready')?.['message'];
+  const ready = recordsIn(conditions).find(({ type }) => type === 'Ready')?.['message'];
   return `${name} reports: ${typeof ready === 'string' ? ready.slice(0, 300) : 'no status yet'}.`;
 }

@@ -13,8 +13,9 @@ import { openPrimary } from '../facts/open-primary.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import { nonTerminatingNames, type Observation } from '../observation.ts';
 import type { PersistedState } from '../persisted-state.ts';
-import { type Annotations, MYSQL_CONTAINER, matchesTemplate } from '../resources/pod-template.ts';
+import { type Annotations, matchesTemplate } from '../resources/pod-template.ts';
 import { isUnstarted } from './retained.ts';
+import { mysqlAmong, containerOf } from '../facts/pods.ts';
 
 type Objects = Pick<Observation, 'objects' | 'cluster'>;
 
@@ -72,8 +73,8 @@ export function isMadeWith(seen: Objects, member: string, image: string): boolea
 
 /** The kubelet's reason, if the member's container cannot start. */
 export function whyNoContainer({ objects }: Objects, member: string): string | null {
-  const statuses = recordOf(objects.get(objectKey('Pod', member))?.['status'])['containerStatuses'];
-  const { reason, message } = recordOf(recordOf(mysqlAmong(statuses)['state'])['waiting']);
+  const { state } = containerOf(objects.get(objectKey('Pod', member))?.['status']);
+  const { reason, message } = recordOf(state['waiting']);
   if (typeof reason !== 'string' || !CANNOT_START.test(reason)) return null;
   return typeof message === 'string' ? `${reason}: ${message}` : reason;
 }
@@ -89,9 +90,4 @@ export function imageIn(pod: unknown): string | undefined {
 
 function annotationsOf(pod: unknown): Annotations {
   return recordOf(recordOf(recordOf(pod)['metadata'])['annotations']);
-}
-
-function mysqlAmong(containers: unknown): Readonly<Record<string, unknown>> {
-  const all = (Array.isArray(containers) ? containers : []).map(recordOf);
-  return all.find(({ name }) => name === MYSQL_CONTAINER) ?? {};
 }
