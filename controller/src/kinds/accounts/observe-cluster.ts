@@ -1,7 +1,13 @@
 /** Reads the cluster that a MysqlUser, MysqlDatabase or Restore refers to. */
 import { type MysqlCluster, recordOf } from '@radondb/api';
 import type { AccountNamespaces } from '@radondb/api/v1';
-import { isNotFound, type KubeObject, type KubeReader, type ObjectName } from '@radondb/kube';
+import {
+  isNotFound,
+  type KubeObject,
+  type KubeReader,
+  type ObjectName,
+  unless,
+} from '@radondb/kube';
 import { MYSQL_CLUSTERS, NAMESPACES } from '@radondb/kube/resources';
 import type { ReadObject } from '../cluster/observe.ts';
 import { isNamespaceAllowed } from './access.ts';
@@ -33,13 +39,15 @@ export async function observeCluster(
   deps: ObserveClusterDeps,
   name: Required<ObjectName>,
   askingNamespace: string,
-  options: { readonly signal: AbortSignal; readonly mustBeSure: boolean },
+  { signal, mustBeSure }: { readonly signal: AbortSignal; readonly mustBeSure: boolean },
 ): Promise<ObservedCluster> {
   // The cache can lag, so the API server must confirm that the cluster is gone before a finalizer
   // is removed.
   const object =
     deps.read(MYSQL_CLUSTERS, name) ??
-    (options.mustBeSure ? await getCluster(deps.client, name, options.signal) : null);
+    (mustBeSure
+      ? await deps.client.get(MYSQL_CLUSTERS, name, { signal }).catch(unless(isNotFound))
+      : null);
   const spec = recordOf(object?.['spec']);
   return {
     name,
@@ -89,17 +97,4 @@ export function activeSiteOf(cluster: KubeObject | null): { readonly activeSite?
   if (sites === undefined) return {};
   const isStandby = 'role' in sites ? sites.role === 'Standby' : sites.active !== sites.self;
   return isStandby ? { activeSite: sites.active } : {};
-}
-
-async function getCluster(
-  client: KubeReader,
-  name: ObjectName,
-  signal: AbortSignal,
-): Promise<KubeObject | null> {
-  try {
-    return await client.get(MYSQL_CLUSTERS, name, { signal });
-  } catch (error) {
-    if (isNotFound(error)) return null;
-    throw error;
-  }
 }

@@ -14,6 +14,7 @@ import {
   type Reconcile,
   type ReconcileResult,
   type Resource,
+  unless,
 } from '@radondb/kube';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
@@ -227,11 +228,8 @@ class Run {
 
   async #removeFinalizer(): Promise<void> {
     const { finalizers = [] } = this.#object.metadata;
-    try {
-      await this.#setFinalizers(finalizers.filter((name) => name !== FINALIZER));
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
+    const others = finalizers.filter((name) => name !== FINALIZER);
+    await this.#setFinalizers(others).catch(unless(isNotFound));
   }
 
   /** The preconditions turn a concurrent change of the finalizers into a conflict and a retry. */

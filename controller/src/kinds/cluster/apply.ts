@@ -16,6 +16,7 @@ import {
   type ObjectName,
   type ObjectToWrite,
   type Resource,
+  unless,
 } from '@radondb/kube';
 import { objectKey, secretTexts, targetOf } from '@radondb/kube/clusters';
 import { NETWORK_POLICIES, PODS, SECRETS, SERVICES, STATEFUL_SETS } from '@radondb/kube/resources';
@@ -337,15 +338,12 @@ async function remove(
   name: ObjectName,
   { uid, gracePeriodSeconds }: { readonly uid: string; readonly gracePeriodSeconds?: number },
 ): Promise<void> {
-  try {
-    await deps.client.delete(resource, name, {
-      signal,
-      preconditions: { uid },
-      ...(gracePeriodSeconds && { gracePeriodSeconds }),
-    });
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-  }
+  const options = {
+    signal,
+    preconditions: { uid },
+    ...(gracePeriodSeconds && { gracePeriodSeconds }),
+  };
+  await deps.client.delete(resource, name, options).catch(unless(isNotFound));
 }
 
 async function switchover(

@@ -8,7 +8,7 @@ import {
   selectionKey,
   VERIFY_MIGRATION_ANNOTATION,
 } from '@radondb/api/v1';
-import { isNotFound, type KubeObject, type KubeReader } from '@radondb/kube';
+import { isNotFound, type KubeObject, type KubeReader, unless } from '@radondb/kube';
 import { decodeSecretValue } from '@radondb/kube/clusters';
 import { SECRETS } from '@radondb/kube/resources';
 import { contentDigest } from '../../../content-digest.ts';
@@ -32,7 +32,7 @@ export async function observeMigration(
     return {};
   const secret = await client
     .get(SECRETS, { namespace: metadata?.namespace ?? 'default', name }, { signal })
-    .catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error)));
+    .catch(unless(isNotFound));
   return { migration: migrationSettings(cluster, secret) };
 }
 

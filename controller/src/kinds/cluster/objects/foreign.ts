@@ -11,6 +11,7 @@ import {
   type KubeReader,
   type ObjectToWrite,
   type Resource,
+  unless,
 } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
@@ -37,12 +38,8 @@ export async function findForeign(
 ): Promise<PlannedEvent | null> {
   const { resource, object } = wanted;
   const { name } = object.metadata;
-  try {
-    if (isOurs(await client.get(resource, object.metadata, options), cluster)) return null;
-  } catch (error) {
-    if (isNotFound(error)) return null;
-    throw error;
-  }
+  const found = await client.get(resource, object.metadata, options).catch(unless(isNotFound));
+  if (found === null || isOurs(found, cluster)) return null;
   const labels = clusterLabels(cluster.metadata.name);
   const lacking = [MANAGED_BY, CLUSTER_LABEL]
     .map((label) => `${label}=${labels[label]}`)
@@ -77,9 +74,7 @@ export async function findForeignClaim(
       continue;
     const claim = await client
       .get(PERSISTENT_VOLUME_CLAIMS, { namespace, name }, options)
-      .catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-      });
+      .catch(unless(isNotFound));
     const labels = claim?.metadata.labels ?? {};
     const label = APPLICATION_LABELS.find((it) => it in labels);
     if (label === undefined || labels[CLUSTER_LABEL] === cluster.metadata.name) continue;
