@@ -18,6 +18,7 @@ import type { Observation } from '../../cluster/observation.ts';
 import { covers } from '../../cluster/resources/covers.ts';
 import { copiedMarks, type Endpoint, secretText } from './connection-secret.ts';
 import { FIELD_MANAGER } from '../../apply-status.ts';
+import { secretData } from '../../cluster/resources/secrets.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -82,8 +83,7 @@ function patchOf(secret: KubeObject, copy: Copy): object | null {
     ([key, text]) => (secretText(secret, key) ?? text) !== text,
   );
   if (changed.length === 0 && covers(secret.metadata.annotations ?? {}, annotations)) return null;
-  const data = changed.map(([key, text]) => [key, Buffer.from(text).toString('base64')]);
-  return { metadata: { annotations }, data: Object.fromEntries(data) };
+  return { metadata: { annotations }, data: secretData(Object.fromEntries(changed)) };
 }
 
 /** `tls/publish.ts` maintains the CA in this Secret. */

@@ -15,6 +15,7 @@ import {
 } from './connection-secret.ts';
 import type { UserObservation } from './observe.ts';
 import { FIELD_MANAGER } from '../../apply-status.ts';
+import { secretData } from '../../cluster/resources/secrets.ts';
 
 const UNBOUND = { binding: undefined };
 
@@ -104,9 +105,7 @@ async function write(
   const { namespace = 'default' } = user.metadata;
   const options = { signal, fieldManager: FIELD_MANAGER };
   const metadata = connectionMetadata(user, secret, content.isRotated, content.rotatedAtMs);
-  const data = Object.fromEntries(
-    Object.entries(content.texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
-  );
+  const data = secretData(content.texts);
   if (secret === null) {
     const head = { apiVersion: 'v1', kind: 'Secret', type: 'servicebinding.io/mysql' };
     const object = { ...head, metadata: { name, namespace, ...metadata }, data };

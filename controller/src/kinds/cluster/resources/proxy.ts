@@ -29,6 +29,7 @@ import {
   withRequests,
 } from './pod-template.ts';
 import { clientService } from './service.ts';
+import { secretData } from './secrets.ts';
 
 type Named = Pick<ClusterModel, 'name' | 'namespace' | 'uid'>;
 
@@ -76,10 +77,7 @@ export function proxySecret(
   owner: OwnerReference,
   files: SecretTexts,
 ): DesiredObject {
-  const data = Object.fromEntries(
-    Object.entries(files).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
-  );
-  const fields = { type: 'Opaque', data };
+  const fields = { type: 'Opaque', data: secretData(files) };
   return objectOf({ resource: SECRETS, model, owner, name: proxyName(model.name), fields });
 }
 

@@ -93,15 +93,19 @@ function secret(
   texts: Readonly<Record<string, string>>,
   annotations: Readonly<Record<string, string>> = {},
 ): DesiredObject {
-  const data = Object.fromEntries(
-    Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
-  );
   return objectOf({
     resource: SECRETS,
     model,
     name,
     annotations: { ...NOT_PRUNED, ...annotations },
     outlives: model.storage.reclaimPolicy === 'Retain',
-    fields: { type: 'Opaque', data },
+    fields: { type: 'Opaque', data: secretData(texts) },
   });
+}
+
+/** The `data` of a Secret with these texts. */
+export function secretData(texts: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  );
 }

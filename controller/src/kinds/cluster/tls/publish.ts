@@ -26,7 +26,7 @@ import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
 import { objectOf } from '../resources/metadata.ts';
 import type { DesiredObject } from '../resources/model.ts';
-import type { SecretOwner } from '../resources/secrets.ts';
+import { type SecretOwner, secretData } from '../resources/secrets.ts';
 import { storedSettings, type TlsSettings } from './settings.ts';
 import { CERTIFICATES } from './source.ts';
 import type { TlsState } from './state.ts';
@@ -98,10 +98,7 @@ function completeCredentials(
   };
   const isImmutable = observation.objects.get(objectKey('Secret', name))?.['immutable'] === true;
   if (found === null || isImmutable || covers(found, wanted)) return [];
-  const data = Object.fromEntries(
-    Object.entries(wanted).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
-  );
-  return [{ do: 'publish-patch', resource: SECRETS, name, patch: { data } }];
+  return [{ do: 'publish-patch', resource: SECRETS, name, patch: { data: secretData(wanted) } }];
 }
 
 function certificate(
