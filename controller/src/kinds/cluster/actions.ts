@@ -229,3 +229,7 @@ export interface Plan {
   readonly outcome: string;
   readonly requeueAfterMs: number;
 }
+
+export function normalEvent(reason: EventReason, action: string, note: string): Action {
+  return { do: 'event', event: { type: 'Normal', reason, action, note } };
+}

@@ -10,7 +10,6 @@ import {
   ApiError,
   isAlreadyExists,
   isNotFound,
-  type KubeObject,
   type KubeReader,
   type KubeWriter,
   type ObjectName,
@@ -215,7 +214,7 @@ function refuse({ deps }: Step, event: PlannedEvent | null): void {
 /** Fails if the Secret has changed since it was observed, so that no concurrent write is lost. */
 async function replace(step: Step, desired: DesiredObject): Promise<void> {
   const { object } = desired;
-  const found = secretOf(step.observation, object.metadata.name);
+  const found = step.observation.objects.get(objectKey('Secret', object.metadata.name));
   if (found === undefined) return await create(step, desired);
   const { resourceVersion, uid } = found.metadata;
   const labels = { ...found.metadata.labels, ...object.metadata.labels };
@@ -350,11 +349,7 @@ async function switchover(
   { deps, observation, signal }: Step,
   { from, to, goal }: Extract<Action, { do: 'switchover' }>,
 ): Promise<void> {
-  const recordEvent = (
-    type: PlannedEvent['type'],
-    reason: PlannedEvent['reason'],
-    note: string,
-  ): void => deps.record({ type, reason, action: 'Switchover', note });
+  const action = 'Switchover';
   const target = targetOf(observation, from);
   if (target === null) return;
   try {
@@ -367,15 +362,13 @@ async function switchover(
     await deps.members.switchover(target, order, { signal, timeoutMs: SWITCHOVER_MS + 2_000 });
   } catch (error) {
     signal.throwIfAborted();
-    const why = messageOf(error);
-    return recordEvent(
-      'Warning',
-      EVENT_REASONS.switchoverFailed,
-      `Switchover from ${from} failed, ${goal ? 'and will be retried' : 'so it is not restarted yet'}: ${why}`,
-    );
+    const next = goal ? 'and will be retried' : 'so it is not restarted yet';
+    const note = `Switchover from ${from} failed, ${next}: ${messageOf(error)}`;
+    return deps.record({ type: 'Warning', reason: EVENT_REASONS.switchoverFailed, action, note });
   }
   const cause = goal ? `because ${goal.why}` : 'which is restarted next';
-  recordEvent('Normal', EVENT_REASONS.switchover, `Switched over from ${from}, ${cause}`);
+  const note = `Switched over from ${from}, ${cause}`;
+  deps.record({ type: 'Normal', reason: EVENT_REASONS.switchover, action, note });
 }
 
 /** A failure becomes an event and holds up nothing else. The next plan asks again. */
@@ -454,33 +447,16 @@ async function fence(
 ): Promise<void> {
   const target = targetOf(observation, member);
   if (target === null) return;
-  const recordEvent = (
-    type: PlannedEvent['type'],
-    reason: PlannedEvent['reason'],
-    note: string,
-  ): void => deps.record({ type, reason, action: fenced ? 'Fence' : 'Unfence', note });
+  const action = fenced ? 'Fence' : 'Unfence';
   try {
     await deps.members.fence(target, { fenced }, { signal, timeoutMs: CONFIGURE_MS });
   } catch (error) {
     signal.throwIfAborted();
-    const why = messageOf(error);
     const what = fenced ? 'is not fenced yet' : 'is still fenced';
-    return recordEvent('Warning', EVENT_REASONS.fenceFailed, `${member} ${what}: ${why}`);
+    const note = `${member} ${what}: ${messageOf(error)}`;
+    return deps.record({ type: 'Warning', reason: EVENT_REASONS.fenceFailed, action, note });
   }
-  if (fenced)
-    recordEvent(
-      'Normal',
-      EVENT_REASONS.memberFenced,
-      `Client connections to ${member} are blocked`,
-    );
-  else
-    recordEvent(
-      'Normal',
-      EVENT_REASONS.memberUnfenced,
-      `Client connections to ${member} are allowed again`,
-    );
-}
-
-function secretOf({ objects }: Observation, name: string): KubeObject | undefined {
-  return objects.get(objectKey('Secret', name));
+  const reason = fenced ? EVENT_REASONS.memberFenced : EVENT_REASONS.memberUnfenced;
+  const note = `Client connections to ${member} are ${fenced ? 'blocked' : 'allowed again'}`;
+  deps.record({ type: 'Normal', reason, action, note });
 }

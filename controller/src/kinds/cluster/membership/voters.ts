@@ -8,7 +8,7 @@ import {
   MEMBER_PORTS,
   parseDurationMs,
 } from '@radondb/api';
-import { type Action, EVENT_REASONS } from '../actions.ts';
+import { type Action, EVENT_REASONS, normalEvent } from '../actions.ts';
 import { openPrimary } from '../facts/open-primary.ts';
 import { unsupportedMembers } from '../facts/unsupported.ts';
 import type { Observation } from '../observation.ts';
@@ -56,10 +56,7 @@ export function planVoters(
   const note = `Changing the members from ${current.join(', ')} to ${desired.join(', ')}`;
   return [
     { do: 'set-members', member: primary.member, request },
-    {
-      do: 'event',
-      event: { type: 'Normal', reason: EVENT_REASONS.scaling, action: 'Scale', note },
-    },
+    normalEvent(EVENT_REASONS.scaling, 'Scale', note),
   ];
 }
 

@@ -11,7 +11,7 @@ import {
 } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
-import { type Action, EVENT_REASONS } from '../actions.ts';
+import { type Action, EVENT_REASONS, normalEvent } from '../actions.ts';
 import { isRequested } from '../facts/requests.ts';
 import { ignoredRestarts } from '../facts/rollout-restart.ts';
 import type { Observation } from '../observation.ts';
@@ -147,8 +147,5 @@ function isSeen(set: KubeObject, wanted: Annotations): boolean {
 
 function created(model: ClusterModel): Action {
   const note = `Created the resources of ${model.name}; starting ${model.members.length} members`;
-  return {
-    do: 'event',
-    event: { type: 'Normal', reason: EVENT_REASONS.created, action: 'Create', note },
-  };
+  return normalEvent(EVENT_REASONS.created, 'Create', note);
 }

@@ -10,7 +10,7 @@ import {
 } from '@radondb/api';
 import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { contentDigest } from '../../../content-digest.ts';
-import { type Action, EVENT_REASONS } from '../actions.ts';
+import { type Action, EVENT_REASONS, normalEvent } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { CREDENTIALS_ANNOTATION } from '../resources/config-map.ts';
 import { covers } from '../resources/covers.ts';
@@ -58,7 +58,7 @@ export function planSecrets(
   const digests = actions.length > 0 ? null : digestsOf(internal, credentials, tlsRevision);
   const pinned = pinnedRevision(observation, digests?.credentials ?? null);
   return {
-    actions: [...actions, ...eventsOf(actions), ...ownership(observation, owner)],
+    actions: [...actions, ...actions.flatMap(eventsOf), ...ownership(observation, owner)],
     digests: digests && { ...digests, credentials: pinned ?? digests.credentials },
     recorded: {
       pinsCredentials: pinned !== null,
@@ -115,27 +115,16 @@ function rotationOf({ objects }: Observation, name: string): string {
 }
 
 /** The events must not contain a password. */
-function eventsOf(actions: readonly Action[]): readonly Action[] {
-  const event = (reason: keyof typeof EVENT_REASONS, action: string, note: string): Action => ({
-    do: 'event',
-    event: { type: 'Normal', reason: EVENT_REASONS[reason], action, note },
-  });
-  return actions.flatMap((action): readonly Action[] => {
-    if (action.do === 'generate-credentials') {
-      const secret = credentialsSecretName(action.owner.name);
-      return [
-        event(
-          'credentialsGenerated',
-          'Generate',
-          `The application credentials are in Secret ${secret}`,
-        ),
-      ];
-    }
-    if (action.do === 'rotate-credentials') {
-      const note =
-        'The new password takes effect without a restart, when the Secret reaches the primary';
-      return [event('credentialsRotated', 'Rotate', note)];
-    }
-    return [];
-  });
+function eventsOf(action: Action): readonly Action[] {
+  if (action.do === 'generate-credentials') {
+    const secret = credentialsSecretName(action.owner.name);
+    const note = `The application credentials are in Secret ${secret}`;
+    return [normalEvent(EVENT_REASONS.credentialsGenerated, 'Generate', note)];
+  }
+  if (action.do === 'rotate-credentials') {
+    const note =
+      'The new password takes effect without a restart, when the Secret reaches the primary';
+    return [normalEvent(EVENT_REASONS.credentialsRotated, 'Rotate', note)];
+  }
+  return [];
 }

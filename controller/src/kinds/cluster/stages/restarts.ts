@@ -1,4 +1,4 @@
-import { type Action, EVENT_REASONS } from '../actions.ts';
+import { type Action, EVENT_REASONS, normalEvent } from '../actions.ts';
 import { restoringPods } from '../copy/restoring-pods.ts';
 import type { PodFacts } from '../facts/pods.ts';
 import type { Revisions } from '../facts/revisions.ts';
@@ -68,10 +68,7 @@ export function rolloutActions(observation: Observation, step: RolloutStep): rea
       if (restoringPods(observation).includes(name)) return [];
       const reason = EVENT_REASONS.memberRestarting;
       const note = `Restarting ${name} ${restart?.cause}`;
-      return [
-        deletePod(observation, step.pod),
-        { do: 'event', event: { type: 'Normal', reason, action: 'Restart', note } },
-      ];
+      return [deletePod(observation, step.pod), normalEvent(reason, 'Restart', note)];
     }
     case 'switchover':
       return [{ do: 'switchover', from: step.from, ...(step.to && { to: step.to }) }];

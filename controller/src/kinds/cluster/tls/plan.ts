@@ -22,7 +22,7 @@ import {
   type ServerFacts,
   serverChanges,
 } from '../../../certificates/server-step.ts';
-import { type Action, EVENT_REASONS } from '../actions.ts';
+import { type Action, EVENT_REASONS, normalEvent } from '../actions.ts';
 import { mayIssueCertificates } from '../facts/clocks.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
@@ -160,8 +160,5 @@ function eventsOf({ authority, leaves }: CertificateDecision, server: SecretText
       : []),
     ...(changesCertificate(server) ? ['mysqld changes to another server certificate'] : []),
   ];
-  return notes.map((note) => ({
-    do: 'event',
-    event: { type: 'Normal', reason: EVENT_REASONS.certificatesRenewed, action: 'Renew', note },
-  }));
+  return notes.map((note) => normalEvent(EVENT_REASONS.certificatesRenewed, 'Renew', note));
 }
