@@ -36,7 +36,7 @@ export * from './references.ts';
 export * from './render-my-cnf.ts';
 export * from './restore-point.ts';
 export * from './schema/checker.ts';
-export type { FieldProblem } from './schema/field-problem.ts';
+export { describeProblems, type FieldProblem } from './schema/field-problem.ts';
 export * from './scratch.ts';
 export * from './series.ts';
 export * from './sites.ts';

@@ -1,5 +1,5 @@
 /** Turns the primary's response into a verdict and a retry delay. Pure. */
-import type { AccountProblem, AccountsAnswer } from '@radondb/api';
+import { type AccountProblem, type AccountsAnswer, describeProblems } from '@radondb/api';
 import { ACCOUNT_REASONS as R } from './reasons.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -29,10 +29,7 @@ export function verdictOf(outcome: Outcome, inForce: string): Verdict {
   }
   const { done, problems } = outcome.answer;
   if (done) return { state: 'ready', reason: R.inForce, message: inForce };
-  const words = problems.map(({ field, message }) =>
-    field === '' ? message : `${field}: ${message}`,
-  );
-  const message = `${words.join('; ')}.`;
+  const message = `${describeProblems(problems)}.`;
   const worst = problems.find(({ code }) => code !== 'WAITING')?.code;
   const unenforced = problems.find((it) => isUnenforced(it) || it.field === 'replication');
   if (unenforced !== undefined)

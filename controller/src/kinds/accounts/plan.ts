@@ -8,6 +8,7 @@ import {
   type FieldProblem,
   type MysqlCluster,
   recordOf,
+  describeProblems,
 } from '@radondb/api';
 import { isMigrating } from '@radondb/api/status';
 import { type KubeObject, keyOf } from '@radondb/kube';
@@ -128,10 +129,7 @@ export function clusterVerdict(cluster: ObservedCluster, namespace: string): Ver
 }
 
 export function invalidSpec(problems: readonly FieldProblem[]): Verdict {
-  const list = problems.map(({ field, message }) =>
-    field === '' ? message : `${field}: ${message}`,
-  );
-  return { state: 'stalled', reason: R.invalidSpec, message: `${list.join('; ')}.` };
+  return { state: 'stalled', reason: R.invalidSpec, message: `${describeProblems(problems)}.` };
 }
 
 export function ownerOf(object: KubeObject): AccountOwner {

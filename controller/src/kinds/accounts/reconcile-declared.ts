@@ -49,7 +49,7 @@ export interface DeclaredDeps {
 /** One kind of object that declares something in MySQL. */
 export interface DeclaredKind {
   readonly resource: Resource;
-  plan(object: KubeObject, deps: DeclaredDeps, signal: AbortSignal): Promise<Planned>;
+  plan(object: KubeObject, signal: AbortSignal): Promise<Planned>;
 }
 
 export interface Planned {
@@ -125,7 +125,7 @@ class Run {
       else await this.#removeFinalizer();
       return { outcome: copied.reason };
     }
-    const planned = await this.#kind.plan(this.#object, this.#deps, this.#signal);
+    const planned = await this.#kind.plan(this.#object, this.#signal);
     const { plan, requeueAfterMs } = planned;
     this.#planned = planned;
     if (plan.do !== 'ensure') this.#published = await planned.publish?.(false);

@@ -1,6 +1,6 @@
 import type { TSchema } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import type { FieldProblem } from '../schema/field-problem.ts';
+import { type FieldProblem, describeProblems } from '../schema/field-problem.ts';
 import type { Infer } from './parts.ts';
 
 /** A message from another process does not match its schema. */
@@ -11,10 +11,7 @@ export class ProtocolError extends Error {
   readonly problems: readonly FieldProblem[];
 
   constructor(what: string, problems: readonly FieldProblem[]) {
-    const list = problems.map(({ field, message }) =>
-      field === '' ? message : `${field}: ${message}`,
-    );
-    super(`not a ${what}: ${list.join('; ')}`);
+    super(`not a ${what}: ${describeProblems(problems)}`);
     this.name = 'ProtocolError';
     this.what = what;
     this.problems = problems;

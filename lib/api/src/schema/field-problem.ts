@@ -49,6 +49,12 @@ export function fieldPath(segments: readonly string[]): string {
   return path;
 }
 
+export function describeProblems(problems: readonly Omit<FieldProblem, 'reason'>[]): string {
+  return problems
+    .map(({ field, message }) => (field === '' ? message : `${field}: ${message}`))
+    .join('; ');
+}
+
 /**
  * Filters out redundant errors. If a branch of an `anyOf` matched the value's type and failed
  * inside it, that branch's errors are kept. Otherwise only the `anyOf` error is kept.

@@ -12,7 +12,7 @@ export function createMysqlDatabaseReconcile(deps: MysqlDatabaseDeps): Reconcile
   return reconcileDeclared(
     {
       resource: MYSQL_DATABASES,
-      plan: async (object, _deps, signal) => {
+      plan: async (object, signal) => {
         const observation = await observeDatabase(deps, object, signal);
         const schema = observation.database?.spec.name ?? '';
         return {

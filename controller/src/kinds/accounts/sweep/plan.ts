@@ -3,13 +3,14 @@
  * that exist. Access is withdrawn only where this cluster is known to be responsible for it. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Condition, type MysqlCluster, recordOf, userReclaimPolicy } from '@radondb/api';
+import { type MysqlCluster, recordOf, userReclaimPolicy } from '@radondb/api';
 import type { MarkedAccount, MarkedAccounts, SweepNote } from '@radondb/api/agent-protocol';
 import type { Grant } from '@radondb/api/v1';
 import { type KubeObject, keyOf } from '@radondb/kube';
 import { isNamespaceAllowed } from '../access.ts';
 import { formerNamespaces } from '../copies.ts';
 import { accountKey, clusterOf } from '../user/observe.ts';
+import { stalledReason } from '../rivals.ts';
 
 export interface NamespaceObjects {
   /** Undefined: the namespace does not exist. */
@@ -111,7 +112,7 @@ function decide(standing: Standing, observation: SweepObservation): Decision {
   const { owner, locked, retained, note } = account;
   const unchanged: Decision = { account, lock: null, revoke: [], note, report: null };
   // The reconciler of a MysqlUser enforces the rules itself, unless something stalls it.
-  const isManaged = object !== undefined && !retained && !isStalled(object);
+  const isManaged = object !== undefined && !retained && stalledReason(object) === undefined;
   if (isManaged && !isAllowed) return unchanged;
   const foreign = isManaged ? [] : foreignSchemas(account, object, observation);
   const hasExcessAccess = (!isAllowed && !locked) || foreign.length > 0;
@@ -187,7 +188,7 @@ function foreignSchemas(
     ...claims.filter((it) => namespaceOf(it.owner) === namespace).map((it) => it.schema),
     // After a restore, a MysqlDatabase claims its schema again within moments.
     ...(namespaces.get(namespace)?.databases ?? [])
-      .filter((it) => refersTo(it, cluster) && !isStalled(it))
+      .filter((it) => refersTo(it, cluster) && stalledReason(it) === undefined)
       .map(({ status }) => recordOf(status)['schema'])
       .filter((schema): schema is string => typeof schema === 'string' && !claimed.has(schema)),
     ...(retainedGrantsOf(object) ?? []).map(({ schema }) => schema),
@@ -222,9 +223,4 @@ function refersTo(object: KubeObject, { metadata }: KubeObject): boolean {
 
 function retainedGrantsOf(object: KubeObject | undefined): readonly Grant[] | undefined {
   return recordOf(object?.['status'])['retainedGrants'] as readonly Grant[] | undefined;
-}
-
-function isStalled({ status }: KubeObject): boolean {
-  const conditions = (recordOf(status)['conditions'] ?? []) as readonly Condition[];
-  return conditions.some((it) => it.type === 'Stalled' && it.status === 'True');
 }

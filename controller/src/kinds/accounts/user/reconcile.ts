@@ -27,7 +27,7 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
   return reconcileDeclared(
     {
       resource: MYSQL_USERS,
-      plan: async (object, _deps, signal) => {
+      plan: async (object, signal) => {
         if (await deleteIfOver(deps, object, signal))
           return { plan: { do: 'nothing' }, inForce: '', status: {} };
         const { observation, plan, isReplicated, isShared } = await planAtSite(
