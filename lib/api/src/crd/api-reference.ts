@@ -1,7 +1,7 @@
-import { textOf } from '../record.ts';
+import { textOf, isRecord } from '../record.ts';
 import { noReservedKeys } from '../v1/pod.ts';
 import type { KindDescription } from './custom-resource.ts';
-import { isSchema, type JsonSchema } from './structural-schema.ts';
+import type { JsonSchema } from './structural-schema.ts';
 
 /** An enum with more values is listed in the description instead of the type column. */
 const MAX_INLINE_VALUES = 8;
@@ -346,17 +346,17 @@ function typeOf(schema: JsonSchema, object: string): string {
     return values.map((value) => `\`${String(value)}\``).join(', ');
   }
   if (Array.isArray(type)) return type.join(' or ');
-  if (isSchema(items)) return `list of ${typeOf(items, object)}`;
-  if (isSchema(additionalProperties)) return `map to ${typeOf(additionalProperties, object)}`;
+  if (isRecord(items)) return `list of ${typeOf(items, object)}`;
+  if (isRecord(additionalProperties)) return `map to ${typeOf(additionalProperties, object)}`;
   return type === 'object' ? object : String(type);
 }
 
 function itemOf(schema: JsonSchema): JsonSchema {
-  return isSchema(schema['items']) ? schema['items'] : schema;
+  return isRecord(schema['items']) ? schema['items'] : schema;
 }
 
 function stepOf(name: string, schema: JsonSchema): string {
-  return isSchema(schema['items']) ? `${name}[]` : name;
+  return isRecord(schema['items']) ? `${name}[]` : name;
 }
 
 function isObject(schema: JsonSchema): boolean {
@@ -365,7 +365,7 @@ function isObject(schema: JsonSchema): boolean {
 
 function propertiesOf(schema: JsonSchema): Record<string, JsonSchema> {
   const properties = schema['properties'];
-  return isSchema(properties) ? (properties as Record<string, JsonSchema>) : {};
+  return isRecord(properties) ? (properties as Record<string, JsonSchema>) : {};
 }
 
 function cell(words: string): string {

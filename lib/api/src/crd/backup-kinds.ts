@@ -1,12 +1,8 @@
 import { BACKUP_KIND, backupSchema } from '../v1/backup.ts';
 import { BACKUP_SCHEDULE_KIND, backupScheduleSchema } from '../v1/backup-schedule.ts';
 import { API_GROUP } from '../v1/group.ts';
-import { age, cluster, message, status } from './columns.ts';
-import type { KindDescription, PrinterColumn } from './custom-resource.ts';
-
-function column(name: string, jsonPath: string, description: string): PrinterColumn {
-  return { name, type: 'string', jsonPath, description };
-}
+import { age, cluster, message, status, column } from './columns.ts';
+import type { KindDescription } from './custom-resource.ts';
 
 export const BACKUP: KindDescription = {
   kind: BACKUP_KIND,

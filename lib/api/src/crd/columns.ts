@@ -32,3 +32,7 @@ export const ready: PrinterColumn = {
   jsonPath: '.status.conditions[?(@.type=="Ready")].status',
   description: 'Whether MySQL matches the spec.',
 };
+
+export function column(name: string, jsonPath: string, description: string): PrinterColumn {
+  return { name, type: 'string', jsonPath, description };
+}

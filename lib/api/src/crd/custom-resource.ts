@@ -1,5 +1,6 @@
 import { API_GROUP } from '../v1/group.ts';
-import { isSchema, type JsonSchema, structuralSchema } from './structural-schema.ts';
+import { type JsonSchema, structuralSchema } from './structural-schema.ts';
+import { isRecord } from '../record.ts';
 
 /** A column of `kubectl get`. */
 export interface PrinterColumn {
@@ -84,7 +85,7 @@ const KIND_DESCRIPTION = 'Kind of the object.';
 
 /** The API server defines `kind` and `metadata`. A CRD may restrict only `metadata.name`. */
 function objectSchema(schema: JsonSchema): JsonSchema {
-  const properties = isSchema(schema['properties']) ? schema['properties'] : {};
+  const properties = isRecord(schema['properties']) ? schema['properties'] : {};
   const { apiVersion: _version, kind: _kind, metadata, ...own } = properties;
   // Without an observedGeneration, kstatus (Flux, `helm --wait`) takes a new object for ready.
   const status = { ...(own['status'] as JsonSchema), default: { observedGeneration: -1 } };
@@ -105,16 +106,16 @@ function objectSchema(schema: JsonSchema): JsonSchema {
 }
 
 function nameOf(metadata: unknown): JsonSchema {
-  const properties = isSchema(metadata) ? metadata['properties'] : undefined;
-  const name = isSchema(properties) ? properties['name'] : undefined;
+  const properties = isRecord(metadata) ? metadata['properties'] : undefined;
+  const name = isRecord(properties) ? properties['name'] : undefined;
   // The API server supports no CEL rules in metadata. Without a message, the pattern is kept.
-  const { 'x-radondb-message': _, ...plain } = isSchema(name) ? name : { type: 'string' };
+  const { 'x-radondb-message': _, ...plain } = isRecord(name) ? name : { type: 'string' };
   return structuralSchema(plain);
 }
 
 function withoutUndefined(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutUndefined);
-  if (!isSchema(value)) return value;
+  if (!isRecord(value)) return value;
   return Object.fromEntries(
     Object.entries(value)
       .filter(([, item]) => item !== undefined)

@@ -2,7 +2,7 @@ import { MYSQL_CLUSTER_KIND, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { MYSQL_DATABASE_KIND, mysqlDatabaseSchema } from '../v1/mysql-database.ts';
 import { MYSQL_USER_KIND, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { BACKUP, BACKUP_SCHEDULE } from './backup-kinds.ts';
-import { age, cluster, message, ready, status } from './columns.ts';
+import { age, cluster, message, ready, status, column } from './columns.ts';
 import type { KindDescription } from './custom-resource.ts';
 import { RESTORE } from './restore-kind.ts';
 
@@ -21,31 +21,15 @@ export const MYSQL_CLUSTER: KindDescription = {
     ],
   },
   columns: [
-    {
-      name: 'Ready',
-      type: 'string',
-      jsonPath: '.status.readyMembers',
-      description: 'Healthy members out of the desired members.',
-    },
+    column('Ready', '.status.readyMembers', 'Healthy members out of the desired members.'),
     status,
-    {
-      name: 'Primary',
-      type: 'string',
-      jsonPath: '.status.primary',
-      description: 'The member that accepts writes.',
-    },
-    {
-      name: 'Redundant',
-      type: 'string',
-      jsonPath: '.status.conditions[?(@.type=="Redundant")].status',
-      description: 'Whether the cluster can tolerate the loss of another member.',
-    },
-    {
-      name: 'Version',
-      type: 'string',
-      jsonPath: '.spec.mysql.version',
-      description: 'MySQL release series.',
-    },
+    column('Primary', '.status.primary', 'The member that accepts writes.'),
+    column(
+      'Redundant',
+      '.status.conditions[?(@.type=="Redundant")].status',
+      'Whether the cluster can tolerate the loss of another member.',
+    ),
+    column('Version', '.spec.mysql.version', 'MySQL release series.'),
     age,
     message,
   ],
@@ -67,17 +51,9 @@ export const MYSQL_USER: KindDescription = {
     ready,
     status,
     cluster,
+    column('User', '.spec.user', 'MySQL user name, if it differs from the object name.'),
     {
-      name: 'User',
-      type: 'string',
-      jsonPath: '.spec.user',
-      description: 'MySQL user name, if it differs from the object name.',
-    },
-    {
-      name: 'Hosts',
-      type: 'string',
-      jsonPath: '.spec.hosts',
-      description: 'Hosts that the account can connect from.',
+      ...column('Hosts', '.spec.hosts', 'Hosts that the account can connect from.'),
       priority: 1,
     },
     age,
@@ -97,18 +73,8 @@ export const MYSQL_DATABASE: KindDescription = {
     ready,
     status,
     cluster,
-    {
-      name: 'Schema',
-      type: 'string',
-      jsonPath: '.status.schema',
-      description: 'Name of the schema in MySQL.',
-    },
-    {
-      name: 'Charset',
-      type: 'string',
-      jsonPath: '.spec.characterSet',
-      description: 'Default character set of new tables.',
-    },
+    column('Schema', '.status.schema', 'Name of the schema in MySQL.'),
+    column('Charset', '.spec.characterSet', 'Default character set of new tables.'),
     age,
     message,
   ],

@@ -1,5 +1,5 @@
 import { RESTORE_KIND, restoreSchema } from '../v1/restore.ts';
-import { age, cluster, message, status } from './columns.ts';
+import { age, cluster, message, status, column } from './columns.ts';
 import type { KindDescription } from './custom-resource.ts';
 
 export const RESTORE: KindDescription = {
@@ -12,18 +12,8 @@ export const RESTORE: KindDescription = {
   columns: [
     status,
     cluster,
-    {
-      name: 'Restored-To',
-      type: 'string',
-      jsonPath: '.status.restored.time',
-      description: 'The time that the data was restored to.',
-    },
-    {
-      name: 'Outcome',
-      type: 'string',
-      jsonPath: '.spec.outcome',
-      description: 'Whether the restore is confirmed or undone.',
-    },
+    column('Restored-To', '.status.restored.time', 'The time that the data was restored to.'),
+    column('Outcome', '.spec.outcome', 'Whether the restore is confirmed or undone.'),
     age,
     message,
   ],

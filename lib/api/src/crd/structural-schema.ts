@@ -1,4 +1,5 @@
 import type { CelRule } from '../v1/structural.ts';
+import { isRecord } from '../record.ts';
 
 /** A JSON Schema, as TypeBox generates it. */
 export interface JsonSchema {
@@ -75,7 +76,7 @@ function patternsAsRules(schema: JsonSchema): Record<string, unknown> {
       message,
     });
   }
-  if (isSchema(propertyNames)) {
+  if (isRecord(propertyNames)) {
     found.push({
       rule: `self.all(key, ${matching('key', String(propertyNames['pattern']))})`,
       message: `keys ${String(propertyNames['x-radondb-message'])}`,
@@ -110,7 +111,7 @@ function structuralType(type: unknown): Record<string, unknown> {
 function structuralChildren(schema: JsonSchema, path: string): Record<string, unknown> {
   const { properties, items, additionalProperties } = schema;
   const children: Record<string, unknown> = {};
-  if (isSchema(properties)) {
+  if (isRecord(properties)) {
     children['properties'] = Object.fromEntries(
       Object.entries(properties).map(([name, child]) => [
         name,
@@ -118,8 +119,8 @@ function structuralChildren(schema: JsonSchema, path: string): Record<string, un
       ]),
     );
   }
-  if (isSchema(items)) children['items'] = structuralSchema(items, `${path}[]`);
-  if (isSchema(additionalProperties)) {
+  if (isRecord(items)) children['items'] = structuralSchema(items, `${path}[]`);
+  if (isRecord(additionalProperties)) {
     children['additionalProperties'] = structuralSchema(additionalProperties, `${path}{}`);
   }
   return children;
@@ -128,14 +129,10 @@ function structuralChildren(schema: JsonSchema, path: string): Record<string, un
 /** Removes the fields that have a default from `required`. */
 function withoutDefaulted(schema: JsonSchema): Record<string, unknown> {
   const { required, properties } = schema;
-  if (!Array.isArray(required) || !isSchema(properties)) return {};
+  if (!Array.isArray(required) || !isRecord(properties)) return {};
   const missing = required.filter((name: string) => {
     const child = properties[name];
-    return !isSchema(child) || !('default' in child);
+    return !isRecord(child) || !('default' in child);
   });
   return { required: missing.length === 0 ? undefined : missing };
-}
-
-export function isSchema(value: unknown): value is JsonSchema {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
