@@ -1,12 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { count, flag, type Infer, orNull, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
-
-/** `POST /v1/sites`. Null: the cluster has no `spec.sites`. */
-export interface SitesRequest {
-  readonly sites: SiteSettings | null;
-}
+import { parserOf } from './protocol-error.ts';
 
 /**
  * `spec.sites` as the agents get it. It is a request, and it can be stale after a restart: the
@@ -31,8 +25,8 @@ export const siteSettingsSchema = Type.Object({
 });
 export type SiteSettings = Infer<typeof siteSettingsSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseSitesRequest: (value: unknown) => SitesRequest = makeParser(
-  Type.Object({ sites: orNull(siteSettingsSchema) }),
-  refusing('SitesRequest'),
-);
+/** `POST /v1/sites`. Null: the cluster has no `spec.sites`. */
+const requestSchema = Type.Object({ sites: orNull(siteSettingsSchema) });
+export type SitesRequest = Infer<typeof requestSchema>;
+
+export const parseSitesRequest = parserOf('SitesRequest', requestSchema);

@@ -3,36 +3,15 @@
  * A member that already runs `to` opens every table.
  */
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { count, flag, type Infer, orNull, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
+import { parserOf } from './protocol-error.ts';
 
-export interface UpgradeCheckRequest {
-  readonly to: string;
+const requestSchema = Type.Object({
+  to: Type.String({ pattern: '^\\d{1,3}\\.\\d{1,3}$' }),
   /** Discards the result of an earlier check. */
-  readonly fresh?: boolean;
-}
-
-export interface UpgradeCheck {
-  /** Errors come first. */
-  readonly findings: readonly UpgradeFinding[];
-  /** The number of findings beyond the limit of the list. */
-  readonly omitted: number;
-}
-
-export interface UpgradeCheckAnswer {
-  /** Null while the check is running: ask again. */
-  readonly check: UpgradeCheck | null;
-}
-
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseUpgradeCheckRequest: (value: unknown) => UpgradeCheckRequest = makeParser(
-  Type.Object({
-    to: Type.String({ pattern: '^\\d{1,3}\\.\\d{1,3}$' }),
-    fresh: Type.Optional(flag),
-  }),
-  refusing('UpgradeCheckRequest'),
-);
+  fresh: Type.Optional(flag),
+});
+export type UpgradeCheckRequest = Infer<typeof requestSchema>;
 
 const findingSchema = Type.Object({
   /** An error blocks the upgrade. */
@@ -46,10 +25,19 @@ const findingSchema = Type.Object({
 });
 export type UpgradeFinding = Infer<typeof findingSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseUpgradeCheckAnswer: (value: unknown) => UpgradeCheckAnswer = makeParser(
-  Type.Object({
-    check: orNull(Type.Object({ findings: Type.Array(findingSchema), omitted: count })),
-  }),
-  refusing('UpgradeCheckAnswer'),
-);
+const checkSchema = Type.Object({
+  /** Errors come first. */
+  findings: Type.Array(findingSchema),
+  /** The number of findings beyond the limit of the list. */
+  omitted: count,
+});
+export type UpgradeCheck = Infer<typeof checkSchema>;
+
+const answerSchema = Type.Object({
+  /** Null while the check is running: ask again. */
+  check: orNull(checkSchema),
+});
+export type UpgradeCheckAnswer = Infer<typeof answerSchema>;
+
+export const parseUpgradeCheckRequest = parserOf('UpgradeCheckRequest', requestSchema);
+export const parseUpgradeCheckAnswer = parserOf('UpgradeCheckAnswer', answerSchema);

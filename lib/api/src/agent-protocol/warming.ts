@@ -1,12 +1,6 @@
 import { Type } from 'typebox';
-import { makeParser } from '../schema/checker.ts';
 import { amount, flag, type Infer, text } from './parts.ts';
-import { refusing } from './protocol-error.ts';
-
-/** `GET /v1/hot-tables`. */
-export interface HotTablesAnswer {
-  readonly tables: readonly HotTable[];
-}
+import { parserOf } from './protocol-error.ts';
 
 /** From this percentage on, a replica or one of its tables counts as warm. */
 export const WARM_PERCENT = 90;
@@ -45,8 +39,8 @@ const hotTableSchema = Type.Object({
 });
 export type HotTable = Infer<typeof hotTableSchema>;
 
-/** @throws ProtocolError listing everything that is wrong. */
-export const parseHotTablesAnswer: (value: unknown) => HotTablesAnswer = makeParser(
-  Type.Object({ tables: Type.Array(hotTableSchema) }),
-  refusing('HotTablesAnswer'),
-);
+/** `GET /v1/hot-tables`. */
+const answerSchema = Type.Object({ tables: Type.Array(hotTableSchema) });
+export type HotTablesAnswer = Infer<typeof answerSchema>;
+
+export const parseHotTablesAnswer = parserOf('HotTablesAnswer', answerSchema);

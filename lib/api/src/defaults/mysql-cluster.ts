@@ -2,27 +2,14 @@ import type { PersonalAccounts } from '../v1/accounts.ts';
 import type { Affinity } from '../v1/affinity.ts';
 import type { Autoscale } from '../v1/autoscale.ts';
 import type { BinlogSpec } from '../v1/binlog.ts';
-import type { Bootstrap } from '../v1/bootstrap.ts';
-import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
-import type { InitSqlSpec } from '../v1/init-sql.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
-import type { LogsSpec } from '../v1/logs.ts';
-import type { Maintenance } from '../v1/maintenance.ts';
-import type { MigrationSpec } from '../v1/migration.ts';
-import type { MonitoringSpec } from '../v1/monitoring.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
-import type { NetworkPolicySpec } from '../v1/network-policy.ts';
 import type { Toleration, TopologySpread } from '../v1/pod.ts';
 import type { PodSettings } from '../v1/pod-settings.ts';
-import type { PrimarySpec } from '../v1/primary.ts';
 import type { Resources } from '../v1/resources.ts';
 import type { Routing } from '../v1/routing.ts';
-import type { Sites } from '../v1/sites.ts';
 import { DEFAULT_STORAGE_SIZE, type Expand } from '../v1/storage.ts';
-import type { TlsSpec } from '../v1/tls.ts';
-import type { UpgradeSpec } from '../v1/upgrade.ts';
 import type { ConfigValue } from '../v1/values.ts';
-import type { Verify } from '../v1/verify.ts';
 
 type Texts = Readonly<Record<string, string>>;
 type Ha = NonNullable<MysqlClusterSpec['ha']>;
@@ -34,7 +21,8 @@ interface CompleteResources {
 }
 
 /** A spec with its defaults applied. Only fields without a fixed default remain optional. */
-export interface CompleteMysqlClusterSpec {
+export interface CompleteMysqlClusterSpec
+  extends Readonly<Pick<MysqlClusterSpec, (typeof AS_GIVEN)[number]>> {
   /** 0: hibernate. */
   readonly replicas: number;
   readonly readers: {
@@ -76,8 +64,6 @@ export interface CompleteMysqlClusterSpec {
     };
     readonly personal?: PersonalAccounts;
   };
-  readonly networkPolicy?: NetworkPolicySpec;
-  readonly initSql?: InitSqlSpec;
   readonly routing: Routing & {
     readonly service: {
       readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
@@ -93,17 +79,6 @@ export interface CompleteMysqlClusterSpec {
     readonly topologySpreadConstraints: readonly TopologySpread[];
     readonly priorityClassName?: string | undefined;
   };
-  readonly backup?: ClusterBackupSpec;
-  readonly bootstrap?: Bootstrap;
-  readonly migration?: MigrationSpec;
-  readonly sites?: Sites;
-  readonly primary?: PrimarySpec;
-  readonly maintenance?: Maintenance;
-  readonly verify?: Verify;
-  readonly monitoring?: MonitoringSpec;
-  readonly logs?: LogsSpec;
-  readonly upgrade?: UpgradeSpec;
-  readonly tls?: TlsSpec;
   readonly readOnly?: boolean;
   readonly paused: boolean;
   readonly deletionProtection: boolean;
