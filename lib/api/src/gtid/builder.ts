@@ -67,11 +67,7 @@ export class GtidSetBuilder {
     if (!isUuid(uuid)) throw new GtidSyntaxError(uuidText, 'is not a server uuid');
     if (tag !== '' && !isTag(tag)) throw new GtidSyntaxError(tagText, 'is not a tag');
     const tsid = tag === '' ? uuid : `${uuid}:${tag}`;
-    let pairs = this.#pairs.get(tsid);
-    if (pairs === undefined) {
-      pairs = [];
-      this.#pairs.set(tsid, pairs);
-    }
+    const pairs = this.#pairs.getOrInsert(tsid, []);
     this.#uuid = uuidText;
     this.#tag = tagText;
     this.#current = pairs;

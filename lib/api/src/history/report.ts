@@ -203,12 +203,7 @@ function stepMsOf({ sinceMs, untilMs, maxSteps }: ReportOptions): number {
 }
 
 function grouped(periods: readonly Period[], stepMs: number): ReadonlyMap<number, Period[]> {
-  const groups = new Map<number, Period[]>();
-  for (const period of periods) {
-    const atMs = Math.floor(middleOf(period) / stepMs) * stepMs;
-    groups.getOrInsert(atMs, []).push(period);
-  }
-  return groups;
+  return Map.groupBy(periods, (period) => Math.floor(middleOf(period) / stepMs) * stepMs);
 }
 
 function stepOf(atMs: number, sum: Period, lags: readonly Period[]): Step {
