@@ -42,20 +42,14 @@ export function membersService(model: ClusterModel): DesiredObject {
 export function primaryService(model: ClusterModel): DesiredObject {
   // A standby has no primary. Its proxies tell clients which site is active, and they lead to the
   // new primary as soon as this site is promoted.
-  if (model.isStandby === true || model.sites?.active !== model.sites?.self) {
-    const ports = [{ name: 'mysql', port: 3306, target: 'primaryProxy' }] as const;
-    return clientService(model, {
-      service: 'primary',
-      name: primaryServiceName(model.name),
-      ports,
-      selector: redundantLabels(model, 'instance', 'managed-by'),
-    });
-  }
+  const isStandby = model.isStandby === true || model.sites?.active !== model.sites?.self;
   return clientService(model, {
     service: 'primary',
     name: primaryServiceName(model.name),
-    ports: [{ name: 'mysql', port: 3306, target: 'mysql' }],
-    selector: { [ROLE_LABEL]: 'primary' },
+    ports: [{ name: 'mysql', port: 3306, target: isStandby ? 'primaryProxy' : 'mysql' }],
+    selector: isStandby
+      ? redundantLabels(model, 'instance', 'managed-by')
+      : { [ROLE_LABEL]: 'primary' },
   });
 }
 
