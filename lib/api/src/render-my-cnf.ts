@@ -1,5 +1,6 @@
 import type { CompleteMysqlClusterSpec } from './defaults/mysql-cluster.ts';
 import { checkConfig } from './my-cnf/check-config.ts';
+import { valueIn } from './my-cnf/config-value.ts';
 import { planMemory } from './my-cnf/memory.ts';
 import { withoutOperatorValues } from './my-cnf/operator-values.ts';
 import { threadSettings } from './my-cnf/threads.ts';
@@ -7,7 +8,6 @@ import { readVariableName } from './my-cnf/variable-name.ts';
 import { configText, wholeNumber } from './my-cnf/variable-value.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
 import type { ConfigValue } from './v1/values.ts';
-import { valueIn } from './my-cnf/config-value.ts';
 
 /** What a member's my.cnf depends on. */
 export interface MyCnfInput {

@@ -2,10 +2,10 @@
 import type { CompleteMysqlClusterSpec } from './defaults/mysql-cluster.ts';
 import { versionedDefaults } from './defaults/versions.ts';
 import { logSettingsOf } from './logs/settings.ts';
+import { valueIn } from './my-cnf/config-value.ts';
 import { spareMib } from './my-cnf/memory.ts';
 import { wholeNumber } from './my-cnf/variable-value.ts';
 import { readQuantity } from './quantity.ts';
-import { valueIn } from './my-cnf/config-value.ts';
 
 const MIB = 1024 ** 2;
 /** `mib` is the private memory of the process under load. The archiver's is with an S3 store. */

@@ -5,10 +5,10 @@
 import {
   type AccountOwner,
   type AccountsRequest,
+  describeProblems,
   type FieldProblem,
   type MysqlCluster,
   recordOf,
-  describeProblems,
 } from '@radondb/api';
 import { isMigrating } from '@radondb/api/status';
 import { type KubeObject, keyOf } from '@radondb/kube';

@@ -16,6 +16,7 @@ import {
   type Resource,
   unless,
 } from '@radondb/kube';
+import { applyStatus, FIELD_MANAGER } from '../apply-status.ts';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
 import { originalVerdict } from './copies.ts';
@@ -34,7 +35,6 @@ import {
   ACCOUNT_REASONS as R,
 } from './reasons.ts';
 import { conditionsOf, type Verdict } from './verdict.ts';
-import { applyStatus, FIELD_MANAGER } from '../apply-status.ts';
 
 export interface DeclaredDeps {
   /** From the caches. */

@@ -21,6 +21,7 @@ import { objectKey, secretTexts, targetOf } from '@radondb/kube/clusters';
 import { NETWORK_POLICIES, PODS, SECRETS, SERVICES, STATEFUL_SETS } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
 import { renewCertificates } from '../../certificates/certificates.ts';
+import { FIELD_MANAGER } from '../apply-status.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { sendMigration } from './migration/send.ts';
 import { admittedAs } from './objects/admitted.ts';
@@ -42,7 +43,6 @@ import { sendStage } from './restore/stage.ts';
 import { applicationNames } from './secrets/credentials.ts';
 import { newInternalPasswords, newPassword } from './secrets/generate.ts';
 import { applyClaim, createClaim, deleteClaim } from './storage/carry-out.ts';
-import { FIELD_MANAGER } from '../apply-status.ts';
 
 const SWITCHOVER_MS = 40_000;
 const CONFIGURE_MS = 10_000;

@@ -29,10 +29,12 @@ import * as resources from '@radondb/kube/resources';
 import type { StoredBackup } from '../stored-backups.ts';
 import { observeCopy } from './copy/observe.ts';
 import { aheadMsOf } from './facts/clocks.ts';
+import { storedStatus } from './facts/stored-status.ts';
 import { observeMigration } from './migration/settings.ts';
 import type { Observation } from './observation.ts';
 import { observeProxy, type ProxyPods } from './proxy/observe.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
+import { backupPolicyName } from './resources/network-policy.ts';
 import { proxyPolicyName } from './resources/proxy.ts';
 import { copyAccountName } from './resources/service-account.ts';
 import { observeBootstrap } from './restore/observe-bootstrap.ts';
@@ -43,8 +45,6 @@ import { observeSnapshots } from './storage/observe-snapshots.ts';
 import { observeServerSource } from './tls/observe.ts';
 import { mysqlImagesFor } from './upgrade/default-image.ts';
 import { observeUpgrade } from './upgrade/observe.ts';
-import { storedStatus } from './facts/stored-status.ts';
-import { backupPolicyName } from './resources/network-policy.ts';
 
 /** A frozen agent (SIGSTOP) accepts the connection but never answers. */
 const ANSWER_WITHIN_MS = 1_500;

@@ -24,12 +24,12 @@ import { isMigrating } from '@radondb/api/status';
 import { objectKey } from '@radondb/kube/clusters';
 import { currentIdentity } from './cluster-id.ts';
 import { openPrimary } from './facts/open-primary.ts';
+import { storedStatus } from './facts/stored-status.ts';
 import type { Observation } from './observation.ts';
 import { CLUSTER_ID_LABEL, DEFAULTS_VERSION_LABEL } from './resources/metadata.ts';
 import { firstMembers, type PersistedDecisions, readersOf } from './resources/model-of.ts';
 import { needsSourceClaim } from './restore/source-claim.ts';
 import { temporaryMemberOf, votersNeeded } from './storage/state.ts';
-import { storedStatus } from './facts/stored-status.ts';
 
 export interface PersistedState extends PersistedDecisions {
   /** The MySQL series in the ConfigMap, or null if there is no ConfigMap. */

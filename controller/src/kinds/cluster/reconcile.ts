@@ -15,8 +15,10 @@ import {
   type ReconcileResult,
 } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { applyStatus } from '../apply-status.ts';
 import { EVENT_REASONS, type EventReason, type Plan } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
+import { storedStatus } from './facts/stored-status.ts';
 import { isDenial, withRefusals } from './objects/refusals.ts';
 import type { Admitted, Observation } from './observation.ts';
 import { type ObserveDeps, observe } from './observe.ts';
@@ -27,8 +29,6 @@ import { ScratchExpiry } from './restore/scratch-expiry.ts';
 import { SwitchoverBackoff } from './rollout/switchover-backoff.ts';
 import { fleetRequeueMs } from './stages/requeue.ts';
 import { DisconnectionEvents } from './status/disconnection-events.ts';
-import { applyStatus } from '../apply-status.ts';
-import { storedStatus } from './facts/stored-status.ts';
 
 /** How often fields that change constantly, such as GTIDs and lag, are written. */
 const VOLATILE_EVERY_MS = 30_000;

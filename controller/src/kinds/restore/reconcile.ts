@@ -11,6 +11,7 @@ import { RESTORES } from '@radondb/kube/resources';
 import { observeCluster } from '../accounts/observe-cluster.ts';
 import { invalidSpec } from '../accounts/plan.ts';
 import { conditionsOf } from '../accounts/verdict.ts';
+import { applyStatus, FIELD_MANAGER } from '../apply-status.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { observe } from '../cluster/observe.ts';
 import { readConfig } from '../cluster/persisted-state.ts';
@@ -19,7 +20,6 @@ import type { KindContext } from '../kind.ts';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
 import { missingOrigin, restoreIdOf } from './origin.ts';
 import { failed, planRestore, type RestoreStep, type SeenCluster } from './plan.ts';
-import { applyStatus, FIELD_MANAGER } from '../apply-status.ts';
 
 const CALL_MS = 20_000;
 const BUSY_MS = 500;

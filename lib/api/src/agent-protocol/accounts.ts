@@ -3,7 +3,7 @@ import { makeParser } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { sweepNoteSchema } from './marked-accounts.ts';
 import { amountOrNull, count, flag, type Infer, text, textOrNull } from './parts.ts';
-import { ProtocolError, refusing, parserOf } from './protocol-error.ts';
+import { ProtocolError, parserOf, refusing } from './protocol-error.ts';
 
 /** The object that declares an account or a schema. Only the owner may change or drop it. */
 const owner = Type.Object({

@@ -1,5 +1,5 @@
 import { Type } from 'typebox';
-import { orNull, text, type Infer } from './parts.ts';
+import { type Infer, orNull, text } from './parts.ts';
 import { parserOf } from './protocol-error.ts';
 
 export { RELAY_PORT } from '../proxy.ts';

@@ -2,8 +2,8 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import { amountOrNull, count, flag, type Infer, orNull, text } from './parts.ts';
-import { refusing, parserOf } from './protocol-error.ts';
-import { type SiteToken, siteTokenSchema } from './sites.ts';
+import { parserOf, refusing } from './protocol-error.ts';
+import { siteTokenSchema } from './sites.ts';
 
 /** Reasons of the condition SiteLinked. */
 export const LINK_REASONS = Object.freeze({

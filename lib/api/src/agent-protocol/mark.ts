@@ -1,5 +1,5 @@
 import { Type } from 'typebox';
-import { count, text, type Infer } from './parts.ts';
+import { count, type Infer, text } from './parts.ts';
 import { parserOf } from './protocol-error.ts';
 
 /**

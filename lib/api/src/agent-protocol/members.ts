@@ -1,5 +1,5 @@
 import { Type } from 'typebox';
-import { count, port, text, type Infer } from './parts.ts';
+import { count, type Infer, port, text } from './parts.ts';
 import { parserOf } from './protocol-error.ts';
 
 /** A member and how its peers reach it. */

@@ -1,5 +1,5 @@
 import { Type } from 'typebox';
-import { flag, text, type Infer } from './parts.ts';
+import { flag, type Infer, text } from './parts.ts';
 import { parserOf } from './protocol-error.ts';
 
 /** Asks a member of a paired site whether a MysqlUser has the password that was last set. */

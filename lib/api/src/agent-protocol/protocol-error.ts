@@ -1,6 +1,6 @@
 import type { TSchema } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import { type FieldProblem, describeProblems } from '../schema/field-problem.ts';
+import { describeProblems, type FieldProblem } from '../schema/field-problem.ts';
 import type { Infer } from './parts.ts';
 
 /** A message from another process does not match its schema. */

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { flag, text, type Infer } from './parts.ts';
+import { flag, type Infer, text } from './parts.ts';
 import { parserOf } from './protocol-error.ts';
 
 /** `POST /v1/read-only`: records `spec.readOnly` in the cluster log. */

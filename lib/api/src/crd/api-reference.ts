@@ -1,4 +1,4 @@
-import { textOf, isRecord } from '../record.ts';
+import { isRecord, textOf } from '../record.ts';
 import { noReservedKeys } from '../v1/pod.ts';
 import type { KindDescription } from './custom-resource.ts';
 import type { JsonSchema } from './structural-schema.ts';

@@ -1,7 +1,7 @@
 import { BACKUP_KIND, backupSchema } from '../v1/backup.ts';
 import { BACKUP_SCHEDULE_KIND, backupScheduleSchema } from '../v1/backup-schedule.ts';
 import { API_GROUP } from '../v1/group.ts';
-import { age, cluster, message, status, column } from './columns.ts';
+import { age, cluster, column, message, status } from './columns.ts';
 import type { KindDescription } from './custom-resource.ts';
 
 export const BACKUP: KindDescription = {

@@ -1,6 +1,6 @@
+import { isRecord } from '../record.ts';
 import { API_GROUP } from '../v1/group.ts';
 import { type JsonSchema, structuralSchema } from './structural-schema.ts';
-import { isRecord } from '../record.ts';
 
 /** A column of `kubectl get`. */
 export interface PrinterColumn {

@@ -2,7 +2,7 @@ import { MYSQL_CLUSTER_KIND, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { MYSQL_DATABASE_KIND, mysqlDatabaseSchema } from '../v1/mysql-database.ts';
 import { MYSQL_USER_KIND, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { BACKUP, BACKUP_SCHEDULE } from './backup-kinds.ts';
-import { age, cluster, message, ready, status, column } from './columns.ts';
+import { age, cluster, column, message, ready, status } from './columns.ts';
 import type { KindDescription } from './custom-resource.ts';
 import { RESTORE } from './restore-kind.ts';
 

@@ -1,5 +1,5 @@
 import { RESTORE_KIND, restoreSchema } from '../v1/restore.ts';
-import { age, cluster, message, status, column } from './columns.ts';
+import { age, cluster, column, message, status } from './columns.ts';
 import type { KindDescription } from './custom-resource.ts';
 
 export const RESTORE: KindDescription = {

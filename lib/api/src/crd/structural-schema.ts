@@ -1,5 +1,5 @@
-import type { CelRule } from '../v1/structural.ts';
 import { isRecord } from '../record.ts';
+import type { CelRule } from '../v1/structural.ts';
 
 /** A JSON Schema, as TypeBox generates it. */
 export interface JsonSchema {

@@ -2,8 +2,8 @@
 import { FIXED_SETTINGS } from '../restore-point.ts';
 import { canonicalValue } from './canonical-value.ts';
 import { MEMBER_DEFAULTS } from './compared-settings.ts';
-import type { Config } from './dynamic-variables.ts';
 import { settingTexts } from './config-value.ts';
+import type { Config } from './dynamic-variables.ts';
 
 type Values = Readonly<Record<string, string>>;
 

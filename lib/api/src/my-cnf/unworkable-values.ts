@@ -5,6 +5,7 @@
 import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
 import { nearest } from '../schema/nearest.ts';
 import { CHARACTER_SETS, canonicalCharsetName } from '../v1/character-sets.ts';
+import { settingTexts } from './config-value.ts';
 import type { Config } from './dynamic-variables.ts';
 import {
   cipherProblem,
@@ -14,7 +15,6 @@ import {
 } from './login-values.ts';
 import { readVariableName } from './variable-name.ts';
 import { configText, wholeNumber } from './variable-value.ts';
-import { settingTexts } from './config-value.ts';
 
 /** By the setting's current name. */
 type Texts = ReadonlyMap<string, string>;

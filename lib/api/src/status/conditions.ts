@@ -10,8 +10,8 @@ import {
   type ClusterView,
   type ConditionDraft,
   describeMembers,
-  quorumOf,
   draftsOf,
+  quorumOf,
 } from './view.ts';
 
 export function available(view: ClusterView): ConditionDraft {

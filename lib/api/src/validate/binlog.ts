@@ -2,9 +2,9 @@ import { BINLOG_PORT } from '../agent-protocol/binlog-endpoint.ts';
 import { expiryOf } from '../binlog-retention.ts';
 import { parseDurationMs } from '../duration.ts';
 import { fieldPath } from '../schema/field-problem.ts';
+import { usesOfPort } from './pod-settings.ts';
 import { forbidden, invalid } from './problems.ts';
 import type { ProblemRule, UserRule, WarningRule } from './rule.ts';
-import { usesOfPort } from './pod-settings.ts';
 
 export const checkBinlogAge: ProblemRule = ({ spec }) => {
   const maxAge = spec.binlog?.maxAge;

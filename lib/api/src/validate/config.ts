@@ -1,9 +1,9 @@
 import { checkConfig } from '../my-cnf/check-config.ts';
 import type { Config } from '../my-cnf/dynamic-variables.ts';
 import { checkWorkable } from '../my-cnf/unworkable-values.ts';
+import { isRecord, recordOf } from '../record.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type ConfigValue, MYSQL_VERSIONS } from '../v1/values.ts';
-import { isRecord, recordOf } from '../record.ts';
 
 /**
  * Checks `spec.mysql.config` of a value that may not match the schema, so that schema errors and

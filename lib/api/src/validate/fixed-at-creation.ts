@@ -1,9 +1,9 @@
+import { settingTexts } from '../my-cnf/config-value.ts';
 import { readVariableName } from '../my-cnf/variable-name.ts';
 import { wholeNumber } from '../my-cnf/variable-value.ts';
 import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { WarningRule } from './rule.ts';
-import { settingTexts } from '../my-cnf/config-value.ts';
 
 /**
  * Settings that are fixed when the data directory is initialized, with MySQL's defaults. mysqld

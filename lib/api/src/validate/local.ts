@@ -1,8 +1,8 @@
 import { DRILL_CRASH_VARIABLE } from '../drill.ts';
+import { valuesAt } from '../references.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { FieldWarning } from './rule.ts';
-import { valuesAt } from '../references.ts';
 
 /** Fields that have no effect in a local cluster. */
 export const IGNORED_LOCALLY: readonly string[] = [

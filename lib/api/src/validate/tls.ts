@@ -4,8 +4,8 @@ import { proxyName } from '../names.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import { ONE_CERTIFICATE_SOURCE } from '../v1/tls.ts';
-import type { ProblemRule } from './rule.ts';
 import { forbidden, invalid } from './problems.ts';
+import type { ProblemRule } from './rule.ts';
 
 const LABEL = '[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?';
 /** A last label of digits would be a mistyped IP address. */

@@ -9,8 +9,8 @@ import type { Grant } from '@radondb/api/v1';
 import { type KubeObject, keyOf } from '@radondb/kube';
 import { isNamespaceAllowed } from '../access.ts';
 import { formerNamespaces } from '../copies.ts';
-import { accountKey, clusterOf } from '../user/observe.ts';
 import { stalledReason } from '../rivals.ts';
+import { accountKey, clusterOf } from '../user/observe.ts';
 
 export interface NamespaceObjects {
   /** Undefined: the namespace does not exist. */

@@ -13,12 +13,12 @@ import type { ConditionDraft } from '@radondb/api/status';
 import { ApiError, type KubeObject, type KubeWriter } from '@radondb/kube';
 import { secretTexts } from '@radondb/kube/clusters';
 import { SECRETS } from '@radondb/kube/resources';
+import { FIELD_MANAGER } from '../../apply-status.ts';
 import { withAddedConditions } from '../../cluster/facts/stored-status.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { covers } from '../../cluster/resources/covers.ts';
-import { copiedMarks, type Endpoint, secretText } from './connection-secret.ts';
-import { FIELD_MANAGER } from '../../apply-status.ts';
 import { secretData } from '../../cluster/resources/secrets.ts';
+import { copiedMarks, type Endpoint, secretText } from './connection-secret.ts';
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -3,7 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CompleteMysqlUser } from '@radondb/api';
 import { ApiError, type KubeObject } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
+import { FIELD_MANAGER } from '../../apply-status.ts';
 import { covers } from '../../cluster/resources/covers.ts';
+import { secretData } from '../../cluster/resources/secrets.ts';
 import { RETRY_MS } from '../outcome.ts';
 import { ACCOUNT_EVENT_REASONS as E, ACCOUNT_REASONS as R } from '../reasons.ts';
 import type { DeclaredDeps, Published } from '../reconcile-declared.ts';
@@ -14,8 +16,6 @@ import {
   secretText,
 } from './connection-secret.ts';
 import type { UserObservation } from './observe.ts';
-import { FIELD_MANAGER } from '../../apply-status.ts';
-import { secretData } from '../../cluster/resources/secrets.ts';
 
 const UNBOUND = { binding: undefined };
 

@@ -47,8 +47,7 @@ export function podFacts(
 }
 
 function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
-  const statuses = recordOf(pod['status'])['containerStatuses'];
-  const containers = recordsIn(statuses);
+  const containers = recordsIn(recordOf(pod['status'])['containerStatuses']);
   const mysql = containers.find((status) => status['name'] === MYSQL_CONTAINER);
   const exporter = containers.find((status) => status['name'] === EXPORTER_CONTAINER);
   const down = containers.find(

@@ -1,7 +1,7 @@
-import type { MysqlClusterStatus, ClusterCondition } from '@radondb/api';
-import type { Observation } from '../observation.ts';
+import type { ClusterCondition, MysqlClusterStatus } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
 import { stamped } from '../../stamped.ts';
+import type { Observation } from '../observation.ts';
 
 export function storedStatus({ cluster }: Pick<Observation, 'cluster'>): MysqlClusterStatus {
   return (cluster['status'] ?? {}) as MysqlClusterStatus;

@@ -9,10 +9,10 @@ import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { openPrimary } from '../facts/open-primary.ts';
 import { lacksRestart, type Revisions } from '../facts/revisions.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
 import { withoutCutOver } from './settings.ts';
-import { storedStatus } from '../facts/stored-status.ts';
 
 const CUTTING_OVER_MS = 100;
 

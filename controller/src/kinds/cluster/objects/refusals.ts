@@ -5,7 +5,7 @@ import type { ConditionType } from '@radondb/api/status';
 import { ApiError } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from '../actions.ts';
-import { storedStatus, stampedFor } from '../facts/stored-status.ts';
+import { stampedFor, storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 
 const TYPE = 'ResourcesRefused';

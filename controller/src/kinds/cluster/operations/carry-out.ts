@@ -2,11 +2,11 @@
 import type { OperationStatus } from '@radondb/api';
 import type { KubeObject, KubeWriter } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { applyStatus } from '../../apply-status.ts';
 import type { PlannedEvent } from '../actions.ts';
 import type { CallContext, OperationOrder } from './operation.ts';
 import { eventOf } from './record.ts';
 import { operationNamed } from './table.ts';
-import { applyStatus } from '../../apply-status.ts';
 
 /** A separate field manager, so that writing the rest of the status leaves this list alone. */
 export const OPERATIONS_MANAGER = 'radondb-controller-operations';

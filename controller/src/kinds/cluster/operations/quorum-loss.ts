@@ -13,10 +13,10 @@ import {
   parseDurationMs,
 } from '@radondb/api';
 import { chooseSurvivor } from '@radondb/api/status';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { OperationsInput } from './operation.ts';
 import { lastEpoch } from './recover.ts';
 import { BY_POLICY, hasMajority, mayDegrade, runningRecovery } from './recovery-request.ts';
-import { storedStatus } from '../facts/stored-status.ts';
 
 /** The policy's decision for a cluster without a majority. */
 export interface QuorumLoss {

@@ -7,12 +7,12 @@ import {
   versionedDefaults,
 } from '@radondb/api';
 import { BINLOG_PORT, RELAY_PORT } from '@radondb/api/agent-protocol';
+import { JOB_PROGRESS_PORT } from '@radondb/api/backup';
 import { backupPodLabels, EXPORTER_PORT, type NetworkPeer } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { memberSelector, objectOf, proxySelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { proxyPolicyName } from './proxy.ts';
-import { JOB_PROGRESS_PORT } from '@radondb/api/backup';
 
 /** Label of the controller's pods. */
 export const CONTROLLER_LABELS = Object.freeze({ 'app.kubernetes.io/name': 'radondb-controller' });

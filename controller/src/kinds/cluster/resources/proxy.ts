@@ -28,8 +28,8 @@ import {
   SECRET_MODE,
   withRequests,
 } from './pod-template.ts';
-import { clientService } from './service.ts';
 import { secretData } from './secrets.ts';
+import { clientService } from './service.ts';
 
 type Named = Pick<ClusterModel, 'name' | 'namespace' | 'uid'>;
 

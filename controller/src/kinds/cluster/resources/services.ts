@@ -4,8 +4,8 @@ import {
   membersServiceName,
   primaryServiceName,
   READS_LABEL,
-  replicasServiceName,
   ROLE_LABEL,
+  replicasServiceName,
 } from '@radondb/api';
 import { SERVICES } from '@radondb/kube/resources';
 import { memberSelector, objectOf, redundantLabels } from './metadata.ts';

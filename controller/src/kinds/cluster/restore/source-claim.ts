@@ -1,4 +1,4 @@
-import { recordOf, statefulSetName, recordsIn } from '@radondb/api';
+import { recordOf, recordsIn, statefulSetName } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 import { SERIES_LABEL } from '../resources/metadata.ts';

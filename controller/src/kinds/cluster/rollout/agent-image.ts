@@ -1,4 +1,4 @@
-import { isInDefaultRegistry, recordOf, statefulSetName, recordsIn } from '@radondb/api';
+import { isInDefaultRegistry, recordOf, recordsIn, statefulSetName } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 

@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CompleteMysqlCluster, FieldProblem } from '@radondb/api';
 import { checkSitesChange } from '@radondb/api/validate';
 import type { Action } from '../actions.ts';
+import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 import { readConfig } from '../persisted-state.ts';
 import { siteSettings } from '../resources/link.ts';
 import type { ClusterModel } from '../resources/model.ts';
-import { storedStatus } from '../facts/stored-status.ts';
 
 /** A promotion must not wait for a rollout, so outdated pods and starting servers are told too. */
 export function planSites({ reports }: Observation, model: ClusterModel): readonly Action[] {

@@ -25,6 +25,7 @@ import { objectKey } from '@radondb/kube/clusters';
 import { clockConditions } from '../facts/clocks.ts';
 import type { PodFacts } from '../facts/pods.ts';
 import { CONTROLLER_REASONS as R } from '../facts/reasons.ts';
+import { stampedFor } from '../facts/stored-status.ts';
 import { unsupportedConditions } from '../facts/unsupported.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { migrationConditions } from '../migration/conditions.ts';
@@ -44,7 +45,6 @@ import { memoryConditions } from './memory.ts';
 import { withOomCauses } from './out-of-memory.ts';
 import { placementConditions } from './placement.ts';
 import { stuckPodConditions } from './stuck-pods.ts';
-import { stampedFor } from '../facts/stored-status.ts';
 
 export interface ClusterStatusInput {
   readonly observation: Observation;

@@ -5,8 +5,8 @@ import {
   memberName,
   readersSetName,
   recordOf,
-  statefulSetName,
   recordsIn,
+  statefulSetName,
 } from '@radondb/api';
 import { type ClusterView, describeMembers } from '@radondb/api/status';
 import type { VolumeReplacement } from '@radondb/api/v1';

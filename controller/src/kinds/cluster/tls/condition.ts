@@ -5,8 +5,8 @@ import {
   certManagerName,
   PEER_CA_FILE,
   recordOf,
-  tlsSecretName,
   recordsIn,
+  tlsSecretName,
 } from '@radondb/api';
 import { type ConditionDraft, draftsOf } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';

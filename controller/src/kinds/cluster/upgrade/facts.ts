@@ -10,12 +10,12 @@ import {
 } from '@radondb/api';
 import { objectKey } from '@radondb/kube/clusters';
 import { openPrimary } from '../facts/open-primary.ts';
+import { containerOf, mysqlAmong } from '../facts/pods.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import { nonTerminatingNames, type Observation } from '../observation.ts';
 import type { PersistedState } from '../persisted-state.ts';
 import { type Annotations, matchesTemplate } from '../resources/pod-template.ts';
 import { isUnstarted } from './retained.ts';
-import { mysqlAmong, containerOf } from '../facts/pods.ts';
 
 type Objects = Pick<Observation, 'objects' | 'cluster'>;
 
