@@ -9,11 +9,11 @@ import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
 import { prepare, run } from '../load/sysbench.ts';
 
 const { values } = parseArgs({
-  options: { pairs: { type: 'string', default: '5' }, seconds: { type: 'string', default: '4' } },
+  options: { pairs: { type: 'string', default: '5' }, seconds: { type: 'string', default: '15' } },
 });
 const LOAD = {
   workload: 'oltp_read_write',
-  tableSize: 25_000,
+  tableSize: 100_000,
   rate: 0,
   threads: 16,
   seconds: Number(values.seconds),
@@ -25,8 +25,8 @@ const demo = new DemoCluster({}, { durability: 'standard' });
 async function whileComparing(input, sample: () => Promise<number>): Promise<number> {
   const stop = new AbortController();
   const hasRows = Promise.withResolvers<void>();
-  // By then, the pause that pays for reading the definitions is over.
-  const onMessage = ({ percent }) => (percent >= 8 ? hasRows.resolve() : undefined);
+  // By then, the comparison has reached the rows.
+  const onMessage = ({ percent }) => (percent >= 2 ? hasRows.resolve() : undefined);
   const worker = startWorker('verify', input, { signal: stop.signal, onMessage });
   const ended = worker.done.then((results) => {
     throw new Error(`The comparison ended before the sample: ${JSON.stringify(results)}`);
@@ -54,10 +54,16 @@ try {
       login: { host, port: Number(port), ...account, tls: { mode: 'Required' } },
     };
   });
-  const source = logins.find(({ member }) => member === primary).login;
+  const source = logins.find(({ member }) => member === primary);
   const targets = logins.filter(({ member }) => member !== primary);
   const input = { source, targets, load: DEFAULT_VERIFY_LOAD_PERCENT / 100 };
-  const client = { host: source.host, port: source.port, user, password, database: 'app' };
+  const client = {
+    host: source.login.host,
+    port: source.login.port,
+    user,
+    password,
+    database: 'app',
+  };
   await prepare(client, LOAD.tableSize);
   const sample = async () => (await run(client, LOAD)) / LOAD.seconds;
   await sample();
@@ -72,9 +78,7 @@ try {
     print(`without: ${rates.without.toFixed(0)} transactions/s; with: ${rates.with.toFixed(0)}`);
   }
   const median = ratios.toSorted((a, b) => a - b)[Math.floor(ratios.length / 2)];
-  print(
-    `The comparison costs ${(100 * (1 - median)).toFixed(1)} % (median; target: at most 10 %).`,
-  );
+  print(`The comparison costs ${(100 * (1 - median)).toFixed(1)} % (median; target: at most 5 %).`);
 } finally {
   await demo.close();
 }

@@ -3,6 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { compareServers } from '@radondb/mysql/rows';
 import { GainedKeys } from '../../agent/src/features/verify/gained-keys.ts';
+import { Verifier } from '../../agent/src/features/verify/verifier.ts';
+import { EMPTY_CLUSTER } from '../../agent/src/ha/core/cluster-log.ts';
 import { verifyAccount } from '../../agent/src/ha/mysqld/accounts/verify-account.ts';
 import { startWorker } from '../../agent/src/workers/start-worker.ts';
 import { DEADLINE_MS, findRealMysqld, NEVER } from '../support/mysql/mysqld-sandbox.ts';
@@ -98,10 +100,37 @@ test('a member can be compared without writing to its binlog', {
   ]);
 
   const before = String((await sql.content()).executed);
-  const input = { source: login, targets: [{ member: 'self', login }], load: 0.5 };
+  const input = {
+    source: { member: 'self', login },
+    targets: [{ member: 'self', login }],
+    load: 0.5,
+  };
   const [{ comparison }] = await startWorker('verify', input, { signal: NEVER }).done;
   assert.deepEqual([comparison.verdict, comparison.tables, comparison.rows], ['equal', 3, 2]);
   assert.equal(String((await sql.content()).executed), before);
+
+  const finished = (clusterId: string, checkpoint?: string) => {
+    const { promise, resolve } = Promise.withResolvers();
+    const voters = ['a', 'b'];
+    const state = { ...EMPTY_CLUSTER, clusterId, epoch: 1, phase: 'open', config: { voters } };
+    const peers = voters.map((name) => ({ name, host: login.host, mysqlPort: login.port }));
+    const verifier = new Verifier({
+      config: { member: 'a', peers, tls: { caFile: server.login.caFile } },
+      credentials: server.credentials,
+      view: { cluster: () => ({ ...state, lineage: [{ epoch: 1, primary: 'a' }] }) },
+      clock: { monotonicMs: () => 0, unixMs: () => 1 },
+      log: { info: ({ members }) => resolve({ ...members[0], ...verifier.report().running }) },
+    });
+    verifier.request({ id: 'one', loadPercent: 100, ...(checkpoint && { checkpoint }) });
+    return promise;
+  };
+  const { checkpoint } = await finished('first');
+  assert.doesNotMatch(atob(checkpoint), /shop/);
+  await server.sql('INSERT INTO shop.keyed VALUES (1)');
+  // The new row lies before the checkpoint, which a restore voids by changing the cluster ID.
+  assert.equal((await finished('first', checkpoint)).comparison.rows, 2);
+  assert.equal((await finished('restored', checkpoint)).comparison.rows, 3);
+
   const plain = { ...login, tls: { mode: 'Disabled' } } as const;
   await assert.rejects(compareServers({ source: plain, target: plain }, { signal: NEVER }), /1045/);
 });

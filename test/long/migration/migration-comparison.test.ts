@@ -73,7 +73,7 @@ describe('a comparison', { skip }, () => {
     assert.deepEqual({ verdict, rows }, { verdict: 'equal', rows: 3 * ROWS });
   });
 
-  it('pauses only while clients are at work, or when its allowance is used up', async () => {
+  it('pauses only while clients are at work', async () => {
     for (const server of [source, target])
       await server.sql(
         'SET sql_log_bin = 0',
@@ -84,13 +84,13 @@ describe('a comparison', { skip }, () => {
     await compare({ only: [] });
     const [from, to] = [source, target].map(({ root }) => ({ ...root, user: 'radondb_reader' }));
     // At this load, a single pause would last for hours.
-    const options = { threads: 1, rangeBytes: 100, load: 1e-6, idleWorkMs: 600_000 };
+    const options = { threads: 1, rangeBytes: 100, load: 1e-6, usesIdleTime: true };
     const run = (signal, more = {}) =>
       compareServers({ source: from, target: to }, { ...options, signal, ...more });
     const pauses = (more = {}) =>
       assert.rejects(run(AbortSignal.timeout(3_000), more), { name: 'TimeoutError' });
     assert.equal((await run(AbortSignal.timeout(120_000))).verdict, 'equal');
-    await pauses({ idleWorkMs: 1 });
+    await pauses({ usesIdleTime: false });
     for (const server of [source, target]) {
       const client = await server.connect();
       let isDone = false;

@@ -2,7 +2,6 @@
 import { readFile } from 'node:fs/promises';
 import {
   type MemberResult,
-  membersLacking,
   siteLabel,
   VERIFY_LEASE_MS,
   type VerifyReport,
@@ -13,7 +12,7 @@ import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
 import type { ServerLogin } from '@radondb/mysql/client';
 import { type Named, printable } from '@radondb/mysql/sql';
-import { type Clock, type Logger, pause } from '@radondb/runtime';
+import { type Clock, type Logger, pause, Seal } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
 import type { AddressBook } from '../../ha/cluster/address-book.ts';
 import { currentPrimaryTerm, readersOf } from '../../ha/core/cluster-log.ts';
@@ -29,7 +28,7 @@ import type { VerifyInput, VerifyProgress } from './verify.worker.ts';
 export interface VerifierParts {
   readonly config: Pick<AgentConfig, 'member' | 'peers' | 'tls'>;
   readonly credentials: AgentCredentials;
-  readonly view: Pick<MemberView, 'cluster' | 'health'>;
+  readonly view: Pick<MemberView, 'cluster'>;
   readonly link: Pick<Link, 'withReader'>;
   readonly clock: Clock;
   readonly log: Logger;
@@ -40,10 +39,12 @@ interface Job extends VerifyRequest {
   readonly only?: readonly Named[];
   readonly stop: AbortController;
   requestedAtMs: number;
-  progress: VerifyProgress;
+  progress: Omit<VerifyProgress, 'checkpoint'> & { readonly checkpoint?: string };
 }
 
 const WATCH_MS = 250;
+/** Each new checkpoint is a write of the cluster's status. */
+const CHECKPOINT_MS = 15_000;
 const EPOCH_ENDS_MS = 5_000;
 const RUNS_KEPT = 3;
 const MAX_GAINED_KEYS = 100;
@@ -197,20 +198,27 @@ export class Verifier {
       const writer = upstreamOf(view.cluster());
       if (writer === null) throw new Error('This site does not replicate from an active site');
       const targets = members.map((member) => ({ member, login: own }));
-      return await link.withReader(writer, (source) => this.#work(job, { source, targets }));
+      return await link.withReader(writer, (login) =>
+        this.#work(job, { source: { member: '', login }, targets }),
+      );
     }
-    const lacking = membersLacking('verify-v1', members, (name) => view.health(name)?.health);
-    const able = members.filter((member) => !lacking.includes(member));
-    const targets = able.map((member) => ({ member, login: loginOf(member) }));
-    const results = await this.#work(job, { source: own, targets });
-    const error = 'Its agent does not answer';
-    return [...results, ...lacking.map((member) => ({ member, error }))];
+    const targets = members.map((member) => ({ member, login: loginOf(member) }));
+    return await this.#work(job, { source: { member: config.member, login: own }, targets });
   }
 
   async #work(job: Job, servers: Pick<VerifyInput, 'source' | 'targets'>): Promise<MemberResult[]> {
-    const input: VerifyInput = { ...servers, load: job.loadPercent / 100, only: job.only };
-    const onMessage = (progress: VerifyProgress): void => {
-      job.progress = progress;
+    const { credentials, view, clock } = this.#parts;
+    // A checkpoint has values of a primary key. A restore changes the cluster ID, which voids it.
+    const owner = `${view.cluster().clusterId}/${job.id}`;
+    const seal = new Seal(credentials.agent.password, 'verify', owner);
+    const checkpoint = JSON.parse(seal.open(job.checkpoint ?? '') ?? '{"origins":{}}');
+    const input = { ...servers, load: job.loadPercent / 100, only: job.only, checkpoint };
+    let dueMs = 0;
+    const onMessage = ({ checkpoint: latest, ...progress }: VerifyProgress): void => {
+      const isDue = latest.position !== undefined && !job.site && clock.monotonicMs() >= dueMs;
+      if (isDue) dueMs = clock.monotonicMs() + CHECKPOINT_MS;
+      const sealed = isDue && { checkpoint: seal.seal(JSON.stringify(latest)) };
+      job.progress = { ...job.progress, ...progress, ...sealed };
     };
     const options = { signal: job.stop.signal, onMessage };
     return await startWorker<MemberResult[], VerifyProgress>('verify', input, options).done;

@@ -1,56 +1,90 @@
-/** Compares one member after the other with the source, in a process of its own. */
+/** Compares the members with the source in a process of its own, and continues after a failure. */
 import type { MemberResult, TableProgress } from '@radondb/api/agent-protocol';
-import type { ServerLogin } from '@radondb/mysql/client';
-import { compareServers } from '@radondb/mysql/rows';
+import { type ServerLogin, SqlError } from '@radondb/mysql/client';
+import { compareReplicas, isTemporary, type Position, readWhenReady } from '@radondb/mysql/rows';
 import type { Named } from '@radondb/mysql/sql';
 import type { WorkerContext } from '@radondb/runtime/worker';
 
+type Server = { readonly member: string; readonly login: ServerLogin };
+
+export interface Checkpoint {
+  /** The `ORIGIN` of each member that has been compared up to `position`. */
+  readonly origins: Readonly<Record<string, string>>;
+  readonly position?: Position;
+}
+
 export interface VerifyInput {
-  readonly source: ServerLogin;
-  readonly targets: readonly { readonly member: string; readonly login: ServerLogin }[];
+  readonly source: Server;
+  readonly targets: readonly Server[];
   readonly load: number;
-  readonly only: readonly Named[] | undefined;
+  readonly only?: readonly Named[] | undefined;
+  readonly checkpoint?: Checkpoint | undefined;
 }
 
 export interface VerifyProgress extends Pick<TableProgress, 'percent' | 'secondsLeft'> {
   readonly member: string;
+  readonly checkpoint: Checkpoint;
 }
 
 /** A statement holds a metadata lock, for which DDL would wait, and clients behind that DDL. */
 const MAX_STATEMENT_MS = 5_000;
-/** Enough for a restart of the replica. */
-const RETRY_SECONDS = 60;
-/** Beyond this, `load` applies to an idle cluster too, whose disks may be shared with others. */
-const IDLE_WORK_MS = 30_000;
+/** A rebuild changes it. Unlike `server_uuid`, it stays through a rewind and any restart. */
+const ORIGIN = 'SELECT BEGIN_TIME FROM performance_schema.clone_status';
+/** How long a member that has taken part so far may restart or lag. */
+const WAIT_SECONDS = 600;
+/** The comparison itself may be what stops a server, as with a damaged page. */
+const MAX_LOST_CONNECTIONS = 10;
 const ERROR_LENGTH = 200;
 
 export async function main(
-  { source, targets, load, only }: VerifyInput,
+  input: VerifyInput,
   { signal, send }: WorkerContext,
 ): Promise<MemberResult[]> {
-  const results: MemberResult[] = [];
-  const options = {
-    signal,
-    load,
-    only,
-    idleWorkMs: IDLE_WORK_MS,
-    threads: 1,
-    ignoresJsonTypes: true,
-    maxStatementMs: MAX_STATEMENT_MS,
-    retrySeconds: RETRY_SECONDS,
-  };
-  for (const { member, login: target } of targets) {
-    const onProgress = ({ percent, secondsLeft }: Omit<VerifyProgress, 'member'>): void =>
-      send({ member, percent, secondsLeft } satisfies VerifyProgress);
-    onProgress({ percent: 0, secondsLeft: null });
+  const { source, load, only } = input;
+  let checkpoint = input.checkpoint ?? { origins: {} };
+  for (let losses = 0; ;) {
+    const { origins, errors } = await reach(input, checkpoint, signal);
+    const targets = input.targets.filter(({ member }) => member in origins);
+    if (targets.length === 0) return errors;
+    const isValid = Object.entries(origins).every(([name, it]) => checkpoint.origins[name] === it);
+    checkpoint = { ...(isValid && checkpoint), origins };
+    const member = targets.map((it) => it.member).join(', ');
+    const logins = targets.map(({ login }) => login);
     try {
-      const comparison = await compareServers({ source, target }, { ...options, onProgress });
+      const comparisons = await compareReplicas(source.login, logins, {
+        ...{ signal, load, only, threads: 1, maxStatementMs: MAX_STATEMENT_MS, usesIdleTime: true },
+        ...{ ignoresJsonTypes: true, from: checkpoint.position },
+        onPosition(position) {
+          checkpoint = { origins, position };
+        },
+        onProgress: ({ percent, secondsLeft }) =>
+          send({ member, percent, secondsLeft, checkpoint } satisfies VerifyProgress),
+      });
       // The report is read often, and a GTID set can be long.
-      results.push({ member, comparison: { ...comparison, gtids: null } });
+      const results = comparisons.map((it, at) => ({
+        member: targets[at]?.member ?? '',
+        comparison: { ...it, gtids: null },
+      }));
+      return [...results, ...errors];
     } catch (error) {
       signal.throwIfAborted();
-      results.push({ member, error: (error as Error).message.slice(0, ERROR_LENGTH) });
+      if (error instanceof SqlError) losses += 1;
+      if (!isTemporary(error) || losses === MAX_LOST_CONNECTIONS) throw error;
     }
   }
-  return results;
+}
+
+/** Finds the targets that answer and have caught up. It waits for those of the checkpoint. */
+async function reach({ source, targets }: VerifyInput, saved: Checkpoint, signal: AbortSignal) {
+  const origins: Record<string, string> = {};
+  const errors: MemberResult[] = [];
+  for (const { member, login } of targets) {
+    const options = { signal, retrySeconds: member in saved.origins ? WAIT_SECONDS : 0 };
+    await readWhenReady({ source: source.login, target: login }, ORIGIN, options).then(
+      (read) => Object.assign(origins, { [source.member]: read.source, [member]: read.target }),
+      (error: Error) => errors.push({ member, error: error.message.slice(0, ERROR_LENGTH) }),
+    );
+  }
+  signal.throwIfAborted();
+  return { origins, errors };
 }

@@ -22,6 +22,8 @@ const verifyRequest = Type.Object({
   loadPercent: Type.Integer({ minimum: 1, maximum: 100 }),
   /** Compares the lead of a standby with the active site. Needs `verify-site-v1`. */
   site: Type.Optional(flag),
+  /** From an earlier report on this comparison, by any member. An earlier agent ignores it. */
+  checkpoint: Type.Optional(text),
 });
 
 /** It has either a comparison or an error. */
@@ -45,11 +47,12 @@ export const verifyReportSchema = Type.Object({
   running: Type.Optional(
     Type.Object({
       id: text,
-      /** The member that is being compared, and the progress with it. */
+      /** The members that are being compared, separated by commas. */
       member: text,
       percent: amount,
       secondsLeft: amountOrNull,
       requestedAgoMs: amount,
+      checkpoint: Type.Optional(text),
     }),
   ),
   /** The latest comparisons that this agent has finished, oldest first. */

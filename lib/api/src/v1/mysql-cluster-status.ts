@@ -183,6 +183,7 @@ const operationSchema = Type.Object(
         'Switchover: the old epoch while running, then the new epoch. Recover: the last epoch before the recovery.',
       ),
     ),
+    checkpoint: Type.Optional(text('Verify: the saved progress, encrypted.')),
     podUid: Type.Optional(text('Member restart: the pod that is being replaced.')),
     acceptedAt: Type.Optional(
       text(
@@ -194,9 +195,7 @@ const operationSchema = Type.Object(
     ),
     writesShutMs: Type.Optional(count('Switchover: write outage in milliseconds.')),
     startedAt: text('When the operation started (RFC 3339).'),
-    finishedAt: Type.Optional(
-      text('When the operation finished (RFC 3339). Omitted while it is running.'),
-    ),
+    finishedAt: Type.Optional(text('When the operation finished (RFC 3339).')),
   },
   { description: 'One planned operation.' },
 );

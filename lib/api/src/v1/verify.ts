@@ -14,15 +14,14 @@ export const verifySchema = Type.Object(
         minimum: 1,
         maximum: 100,
         default: DEFAULT_VERIFY_LOAD_PERCENT,
-        description: 'The share of time in which the comparison runs a query.',
+        description: 'The share of time that it uses while clients are at work.',
         'x-radondb-message': 'must be between 1 and 100',
       }),
     ),
   },
   {
     ...closed,
-    description:
-      'Compares the rows of the replicas with those of the primary on a schedule. Differences are reported and never repaired automatically.',
+    description: 'Compares the rows of the replicas with the primary on a schedule.',
   },
 );
 
@@ -30,20 +29,22 @@ const text = (description: string) => Type.String({ description });
 
 const differenceSchema = Type.Object(
   {
-    member: text('The member that differs, or "site NAME" for a standby as a whole.'),
-    source: text('The primary or the active site that it was compared with.'),
-    object: text('The table or other object, as schema.name.'),
+    member: text('The member, or "site NAME" for a standby as a whole.'),
+    source: text('The primary or active site that it differs from.'),
+    object: text('The object, as schema.name.'),
     detail: text('What differs.'),
-    foundAt: text('When the comparison finished (RFC 3339).'),
+    foundAt: text('When it was found (RFC 3339).'),
   },
-  { description: 'One object that differs on one member.' },
+  { description: 'One object on one member.' },
 );
 
 /** `status.verify`. */
 export const verifyStatusSchema = Type.Object(
   {
-    updatedAt: text('When the last comparison of any tables finished (RFC 3339).'),
-    comparedAt: Type.Optional(text('When the last comparison of all tables finished (RFC 3339).')),
+    updatedAt: text('When any tables were last compared (RFC 3339).'),
+    comparedAt: Type.Optional(
+      text('When all tables of all members were last compared (RFC 3339).'),
+    ),
     clearedAt: Type.Optional(
       text(
         'When a member last stopped differing (RFC 3339). New members do not start from an earlier volume snapshot.',
@@ -51,15 +52,14 @@ export const verifyStatusSchema = Type.Object(
     ),
     differences: Type.Array(differenceSchema, {
       ...listAtomic,
-      description:
-        'At most 20 for each member. They stay until a comparison or a rebuild clears them.',
+      description: 'At most 20 for each member, until a comparison or a rebuild clears them.',
     }),
     notCompared: Type.Array(text('A member or table, and the cause.'), {
       ...listAtomic,
-      description: 'What could not be compared since the last comparison of all tables began.',
+      description: 'What could not be compared.',
     }),
   },
-  { description: 'The results of row comparisons between the members.' },
+  { description: 'The results of row comparisons.' },
 );
 
 export type Verify = Static<typeof verifySchema>;

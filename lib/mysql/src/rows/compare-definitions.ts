@@ -12,19 +12,22 @@ import {
   partOf,
   readDefinitions,
 } from './definitions.ts';
-import type { ServerPair } from './server-pair.ts';
-import { settle } from './settle.ts';
+import type { ServerPair, Side } from './server-pair.ts';
+import { type Reading, settle } from './settle.ts';
 
 const ROUNDS = 3;
 
-export async function compareDefinitions(pair: ServerPair, scope: DefinitionScope) {
-  const { different, changing, source, target } = await settle(
-    {
-      read: (side) => pair.timed(() => readDefinitions(pair[side], scope, side)),
-      catchUp: (side) => pair.catchUp(side),
-    },
-    ROUNDS,
-  );
+/** @param earlier a reading of the source in this scope, which saves the first one */
+export async function compareDefinitions(
+  pair: ServerPair,
+  scope: DefinitionScope,
+  earlier?: Reading,
+) {
+  const paced = { ...scope, afterTable: () => pair.pace.rest() };
+  const read = async (side: Side, only: readonly string[] | null): Promise<Reading> =>
+    (side === 'source' && only === null && earlier) || readDefinitions(pair[side], paced, side);
+  const catchUp = (side: Side): Promise<string> => pair.catchUp(side);
+  const { different, changing, source, target } = await settle({ read, catchUp }, ROUNDS);
   const onSource = (key: string): DefinitionPart => {
     const part = partOf(key);
     return { ...part, schema: sourceSchema(part.schema, scope.schemas) };
@@ -48,5 +51,5 @@ export async function compareDefinitions(pair: ServerPair, scope: DefinitionScop
     } else if (kind !== 'view' || (await viewError(pair.source, object)) === null)
       differences.push({ kind, name, problem: 'missing', detail: 'is missing on the replica' });
   }
-  return { differences, changing: new Set(changing.map((key) => displayName(onSource(key)))) };
+  return { differences, changing: changing.map((key) => displayName(onSource(key))), source };
 }

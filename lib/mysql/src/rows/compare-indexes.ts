@@ -2,8 +2,9 @@
 import { SqlError } from '../client/connection.ts';
 import { printable } from '../sql/names.ts';
 import { type SchemaSelection, targetSchema } from '../sql/schema-selection.ts';
-import type { Table } from './catalog.ts';
+import { displayName } from './catalog.ts';
 import { type ComputedIndex, variesBySession } from './expressions.ts';
+import type { Findings } from './findings.ts';
 import { countMisses, countSurplus, type Probe } from './index-probe.ts';
 import type { ServerPair, Side } from './server-pair.ts';
 
@@ -13,10 +14,10 @@ export const QUERY_TIMEOUT = 3024;
 const SETTINGS = `SELECT CONCAT_WS(' ', @@GLOBAL.time_zone, @@GLOBAL.lc_time_names, @@GLOBAL.default_week_format,
   @@GLOBAL.div_precision_increment, @@GLOBAL.block_encryption_mode)`;
 
+export type Replica = { readonly pair: ServerPair; readonly findings: Findings };
+
 export interface IndexOptions extends Pick<Probe, 'mode'> {
   readonly schemas?: SchemaSelection | undefined;
-  onDifference(table: Table, detail: string): void;
-  onSkip(table: Table, cause: string): void;
 }
 
 interface IndexRange extends Omit<Probe, 'mode'> {
@@ -27,7 +28,7 @@ interface IndexRange extends Omit<Probe, 'mode'> {
 
 /** Reports an index that differs or cannot be compared. @returns whether it is equal */
 export async function compareIndex(
-  pair: ServerPair,
+  { pair, findings }: Replica,
   { index, table, condition, hasRows, isLast }: IndexRange,
   options: IndexOptions,
 ): Promise<boolean> {
@@ -43,11 +44,11 @@ export async function compareIndex(
       if (error instanceof SqlError && error.errno === QUERY_TIMEOUT) return null;
       throw error;
     });
-  const both = () => pair.timed(() => Promise.all([inTime('source'), inTime('target')]));
+  const both = () => Promise.all([inTime('source'), inTime('target')]);
   let [ours, theirs] = await both();
   if (ours || theirs) {
     // The replica may not have applied the statement that has rebuilt the index.
-    await pair.rest();
+    await pair.pace.rest();
     await pair.catchUp('target');
     [ours, theirs] = await both();
   }
@@ -56,14 +57,14 @@ export async function compareIndex(
   // The rows alone determine such an index, as they do an ordinary one.
   if (!variesBySession(index) && (!isKnown || ours === theirs)) return true;
   const name = `the index ${printable(index.name)}`;
-  if (!isKnown) options.onSkip(table, `${name} depends on the session and cannot be read`);
+  const skip = (cause: string) => findings.skipped.set(displayName(table), `${name} ${cause}`);
+  if (!isKnown) skip('depends on the session and cannot be read');
   else if (ours !== 0)
-    options.onSkip(
-      table,
-      `${name} does not match its rows on the source, as after writes in another time zone; rebuild it there with ALTER TABLE ... FORCE, ALGORITHM=COPY`,
+    skip(
+      'does not match its rows on the source, as after writes in another time zone; rebuild it there with ALTER TABLE ... FORCE, ALGORITHM=COPY',
     );
   else if ((await pair.source.value(SETTINGS)) !== (await pair.target.value(SETTINGS)))
-    options.onSkip(table, `${name} does not match its rows with the settings of the replica`);
-  else options.onDifference(table, `${name} does not match its rows`);
+    skip('does not match its rows with the settings of the replica');
+  else findings.differs(displayName(table), `${name} does not match its rows`);
   return false;
 }

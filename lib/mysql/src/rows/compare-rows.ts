@@ -1,14 +1,14 @@
-/** Compares the rows of a source and its replica, range by range. */
+/** Compares the rows of a source and its replicas, range by range. */
 import { SqlError } from '../client/connection.ts';
 import { viewError } from '../client/programs.ts';
 import { targetSchema } from '../sql/schema-selection.ts';
-import type { Table } from './catalog.ts';
-import { compareIndex, type IndexOptions, QUERY_TIMEOUT } from './compare-indexes.ts';
+import { displayName, type Table } from './catalog.ts';
+import { compareIndex, type IndexOptions, QUERY_TIMEOUT, type Replica } from './compare-indexes.ts';
 import { isDropped } from './definitions.ts';
 import type { ComputedIndex } from './expressions.ts';
 import { MAX_PROBED_ROWS, readComputedIndexes } from './index-probe.ts';
 import { type HashOptions, RowHash } from './row-hash.ts';
-import type { ServerPair, Side } from './server-pair.ts';
+import type { Side } from './server-pair.ts';
 import { ROUNDS_FOR_ROWS, settle } from './settle.ts';
 import { fromByKey, rangeKey, type TableScan } from './table-scan.ts';
 import type { Visitor } from './table-walk.ts';
@@ -19,90 +19,115 @@ export interface RowOptions extends HashOptions, IndexOptions {
   /** Each update overwrites the whole row on the replica, so a row that keeps changing is equal. */
   readonly hasFullRowImages: boolean;
   readonly rangeBytes?: number | undefined;
+  /** Called when all replicas have been compared up to the rows that `rest` selects. */
+  onRange(scan: TableScan, rest: string): void;
   /** Called after the last range of a table, whatever its result. */
   onEnd(scan: TableScan): void;
 }
 
-/** Stops comparing a table at its first range that differs. */
-export function rowComparer(pair: ServerPair, options: RowOptions): Visitor {
-  /** Those of the current table that have been equal so far. */
-  let open: { readonly scan: TableScan; readonly indexes: Set<ComputedIndex> } | undefined;
-  const compareNext = async (scan: TableScan): Promise<void> => {
+type Range = { readonly table: Table; readonly condition: string };
+
+/** Stops comparing a table on a replica at its first range that differs there. */
+export function rowComparer(all: readonly Replica[], options: RowOptions): Visitor {
+  /** For each replica, those of the current table that have been equal so far. */
+  let open: { readonly scan: TableScan; readonly indexes: Set<ComputedIndex>[] } | undefined;
+  const compareNext = async (scan: TableScan, first: Replica, replicas: readonly Replica[]) => {
     const { table } = scan;
-    if (open?.scan !== scan) {
-      const indexes = await pair.retrying(() => readComputedIndexes(pair.source, table));
-      open = { scan, indexes: new Set(indexes) };
-    }
-    const maxRows = open.indexes.size > 0 ? MAX_PROBED_ROWS : undefined;
-    const next = () => scan.next(pair.source, options.rangeBytes ?? RANGE_BYTES, maxRows);
-    const range = await pair.retrying(() => pair.timed(next));
-    if (range === null) return;
-    const { condition, rest } = range;
-    const rows = await pair.retrying(() => compareRange(pair, { scan, condition }, options));
+    const next = await attempt(first, table, async () => {
+      if (open?.scan !== scan) {
+        const indexes = await readComputedIndexes(first.pair.source, table);
+        open = { scan, indexes: all.map(() => new Set(indexes)) };
+      }
+      const maxRows = open.indexes.some(({ size }) => size > 0) ? MAX_PROBED_ROWS : undefined;
+      return await scan.next(first.pair.source, options.rangeBytes ?? RANGE_BYTES, maxRows);
+    });
+    if (!next) return;
+    const range = { table, condition: next.condition };
+    const total = async (side: Side, { pair }: Replica): Promise<string[] | undefined> =>
+      (await pair[side].rows(new RowHash(table, options).total(rangeOn(side, range, options))))[0];
+    // The source is read once, and all servers are read at the same time.
+    const totals = [total('source', first), ...replicas.map((it) => total('target', it))];
+    await Promise.allSettled(totals);
+    let rows = 0;
+    for (const [at, replica] of replicas.entries())
+      await attempt(replica, table, async (isRepeated) => {
+        const [ours = [], theirs = []] = await Promise.all(
+          isRepeated
+            ? [total('source', replica), total('target', replica)]
+            : [totals[0], totals[at + 1]],
+        );
+        rows = Number(ours[0]);
+        const size = Math.max(rows, Number(theirs[0]));
+        if (ours.join() !== theirs.join()) await compareRange(replica, { ...range, size }, options);
+        const probe = { ...range, hasRows: rows > 0, isLast: next.rest === 'FALSE' };
+        const indexes = open?.indexes[all.indexOf(replica)];
+        for (const index of indexes ?? [])
+          if (!(await compareIndex(replica, { ...probe, index }, options))) indexes?.delete(index);
+      });
     scan.rows += rows;
-    const probe = { table, condition, hasRows: rows > 0, isLast: rest === 'FALSE' };
-    for (const index of open.indexes)
-      if (!(await pair.retrying(() => compareIndex(pair, { ...probe, index }, options))))
-        open.indexes.delete(index);
+    options.onRange(scan, next.rest);
   };
   return {
     async visit(scan) {
-      const { table } = scan;
-      try {
-        await compareNext(scan);
-      } catch (error) {
-        if (!(error instanceof SqlError) || error.errno === null) throw error;
-        scan.isExhausted = true;
-        if (!isDropped(await pair.retrying(() => viewError(pair.source, table))))
-          options.onSkip(table, causeOf(error, table));
-      }
-      await pair.rest();
+      const replicas = all.filter(({ findings }) => !findings.ended.has(displayName(scan.table)));
+      if (replicas[0] === undefined) scan.isExhausted = true;
+      else await compareNext(scan, replicas[0], replicas);
+      await replicas[0]?.pair.pace.rest();
     },
     finish: async (scan) => options.onEnd(scan),
   };
 }
 
-/** @returns the number of rows on the source */
+/** Gives up the table on this replica if a server rejects a statement. */
+async function attempt<T>(
+  { pair, findings }: Replica,
+  table: Table,
+  work: (isRepeated: boolean) => Promise<T>,
+) {
+  return await pair.retrying(work).catch(async (error: unknown) => {
+    if (!(error instanceof SqlError) || error.errno === null) throw error;
+    findings.ended.add(displayName(table));
+    if (!isDropped(await pair.retrying(() => viewError(pair.source, table))))
+      findings.skipped.set(displayName(table), causeOf(error, table));
+  });
+}
+
+function rangeOn(side: Side, { table, condition }: Range, { schemas }: RowOptions): string {
+  const schema = side === 'source' ? table.schema : targetSchema(table.schema, schemas);
+  return `${fromByKey(table, { ...table, schema })} WHERE ${condition}`;
+}
+
+/** Examines the single rows of a range whose totals were not equal. */
 async function compareRange(
-  pair: ServerPair,
-  { scan, condition }: { readonly scan: TableScan; readonly condition: string },
+  { pair, findings }: Replica,
+  range: Range & { readonly size: number },
   options: RowOptions,
-): Promise<number> {
-  const { table } = scan;
-  const rangeIn = (schema: string): string =>
-    `${fromByKey(table, { ...table, schema })} WHERE ${condition}`;
-  const ranges = {
-    source: rangeIn(table.schema),
-    target: rangeIn(targetSchema(table.schema, options.schemas)),
-  };
-  const hash = new RowHash(table, options);
-  const total = (side: Side): Promise<string[][]> => pair[side].rows(hash.total(ranges[side]));
-  const [[ours = []], [theirs = []]] = await pair.timed(() =>
-    Promise.all([total('source'), total('target')]),
-  );
-  if (ours.join() === theirs.join()) return Number(ours[0]);
-  const size = Math.max(Number(ours[0]), Number(theirs[0]));
-  const read = async (side: Side, only: readonly string[] | null) => {
-    const rows = await pair.timed(() => pair[side].rows(hash.byRow(ranges[side], size, only)));
-    return new Map(rows.map(([item = '', count, sum]) => [item, `${count} ${sum}`]));
-  };
+): Promise<void> {
+  const { table, size } = range;
+  const name = displayName(table);
   const catchUp = async (side: Side): Promise<string> => {
-    if (side === 'source') await pair.rest();
+    if (side === 'source') await pair.pace.rest();
     return await pair.catchUp(side);
   };
-  const { different, changing, source } = await settle({ read, catchUp }, ROUNDS_FOR_ROWS);
-  const isOverwritten = (item: string): boolean =>
-    options.hasFullRowImages && Number.parseInt(source.get(item) ?? '0', 10) <= 1;
-  if (different.length > 0) {
-    scan.isExhausted = true;
-    const rows = different.length === 1 || table.primaryKey.length === 0 ? 1 : different.length;
-    options.onDifference(
-      table,
-      rows === 1 ? 'at least 1 row differs' : `at least ${rows} rows differ`,
-    );
-  } else if (!changing.every(isOverwritten))
-    options.onSkip(table, 'some rows changed too often to be compared');
-  return Number(ours[0]);
+  const differenceIn = async (columns: Table['columns']): Promise<string | null> => {
+    const hash = new RowHash({ ...table, columns }, options);
+    const read = async (side: Side, only: readonly string[] | null) => {
+      const rows = await pair[side].rows(hash.byRow(rangeOn(side, range, options), size, only));
+      return new Map(rows.map(([item = '', count, sum]) => [item, `${count} ${sum}`]));
+    };
+    const { different, changing, source } = await settle({ read, catchUp }, ROUNDS_FOR_ROWS);
+    const isOverwritten = (item: string): boolean =>
+      options.hasFullRowImages && Number.parseInt(source.get(item) ?? '0', 10) <= 1;
+    const rows = table.primaryKey.length === 0 ? Math.min(1, different.length) : different.length;
+    if (rows > 0) return rows === 1 ? 'at least 1 row differs' : `at least ${rows} rows differ`;
+    if (!changing.every(isOverwritten))
+      findings.skipped.set(name, 'some rows changed too often to be compared');
+    return null;
+  };
+  const detail = await differenceIn(table.columns);
+  if (detail === null) return;
+  findings.differs(name, detail);
+  findings.ended.add(name);
 }
 
 function causeOf(error: SqlError, table: Table): string {

@@ -1,26 +1,32 @@
 /**
- * Compares the definitions and rows of a source and its replica while both keep running. It takes
+ * Compares the definitions and rows of a source and its replicas while they keep running. It takes
  * no lock, holds no snapshot and writes nothing. Run it in a worker process.
  */
 import { hash } from 'node:crypto';
-import { type Comparison, MAX_LISTED, type TableProgress } from '@radondb/api/agent-protocol';
+import type { Comparison, TableProgress } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '../client/login.ts';
 import type { Named } from '../sql/names.ts';
 import type { SchemaSelection } from '../sql/schema-selection.ts';
 import { displayName, readTables, type Table } from './catalog.ts';
 import { compareDefinitions } from './compare-definitions.ts';
+import type { Replica } from './compare-indexes.ts';
 import { type RowOptions, rowComparer } from './compare-rows.ts';
 import { readExchangeableIds } from './exchangeable.ts';
+import { Findings } from './findings.ts';
 import { mayHaveComputedIndex, readComputingMode } from './index-probe.ts';
+import { Pace } from './pace.ts';
+import { byName, type Position, placeOf, scanFrom } from './position.ts';
 import { type PairOptions, ServerPair, type Side } from './server-pair.ts';
 import { executedGtids, MYSQL_8, seriesOf, withSessions } from './session.ts';
+import type { Reading } from './settle.ts';
+import type { TableScan } from './table-scan.ts';
 import { TableWalk } from './table-walk.ts';
 
 /** The number of rows of each table that was found equal, by a digest of its identity. */
 export type EqualTables = Readonly<Record<string, number>>;
 
 export interface CompareOptions extends PairOptions, Pick<RowOptions, 'ignoresJsonTypes'> {
-  /** Each has a session on both servers. Default: 2. */
+  /** Each has a session on each server. Default: 2. */
   readonly threads?: number | undefined;
   /** Compares these tables and nothing else. */
   readonly only?: readonly Named[] | undefined;
@@ -30,89 +36,112 @@ export interface CompareOptions extends PairOptions, Pick<RowOptions, 'ignoresJs
   /** From earlier calls of `onEqual`. Only the definitions of these tables are compared again. */
   readonly alreadyEqual?: EqualTables | undefined;
   readonly onEqual?: ((tables: EqualTables) => void) | undefined;
+  /** Called after each range. It needs a single thread. */
+  readonly onPosition?: ((position: Position) => void) | undefined;
+  readonly from?: Position | undefined;
   readonly onProgress?: ((progress: TableProgress) => void) | undefined;
 }
 
 const FULL_ROW_IMAGES = `SELECT @@GLOBAL.binlog_row_image <> 'MINIMAL' AND @@GLOBAL.binlog_row_image <> 'NOBLOB'
   /*!80003 AND @@GLOBAL.binlog_row_value_options = '' */`;
 
+/** With more findings, no further position is reported, so that a position remains small. */
+const MAX_AGAIN = 100;
+
 /** @throws CatchUpError, or SqlError if a connection fails */
 export async function compareServers(
-  logins: Record<Side, ServerLogin>,
+  { source, target }: Record<Side, ServerLogin>,
   options: CompareOptions,
 ): Promise<Comparison> {
+  return (await compareReplicas(source, [target], options))[0] as Comparison;
+}
+
+/** Like `compareServers`, with a result for each of one or more targets. */
+export async function compareReplicas(
+  source: ServerLogin,
+  targets: readonly ServerLogin[],
+  options: CompareOptions,
+): Promise<Comparison[]> {
+  const shared = targets.map((target) => ({ target, findings: new Findings() }));
   return await withSessions(options.signal, async (signal) => {
-    const open = (): Promise<ServerPair> => ServerPair.open(logins, { ...options, signal });
-    const first = await open();
-    const others = Array.from({ length: (options.threads ?? 2) - 1 }, open);
-    const pairs = [first, ...(await Promise.all(others))];
-    const comparison = await compare(first, pairs, options);
-    await Promise.all(pairs.flatMap(({ source, target }) => [source.end(), target.end()]));
-    return comparison;
+    const open = async (): Promise<Replica[]> => {
+      const pace = new Pace({ ...options, signal }, () =>
+        replicas.flatMap(({ pair }, at) => (at === 0 ? [pair.source, pair.target] : [pair.target])),
+      );
+      const replicas: Replica[] = shared.map(({ target, findings }) => ({
+        pair: new ServerPair({ source, target }, pace, { ...options, signal }),
+        findings,
+      }));
+      await Promise.all(replicas.map(({ pair }) => pair.open()));
+      await pace.begin();
+      return replicas;
+    };
+    const threads = await Promise.all(Array.from({ length: options.threads ?? 2 }, open));
+    const comparisons = await compare(threads, options);
+    await Promise.all(threads.flat().flatMap(({ pair }) => [pair.source.end(), pair.target.end()]));
+    return comparisons;
   });
 }
 
-async function compare(
-  first: ServerPair,
-  pairs: readonly ServerPair[],
-  options: CompareOptions,
-): Promise<Comparison> {
-  const { only, schemas, rangeBytes, alreadyEqual = {}, onEqual, onProgress = () => {} } = options;
-  const gtids = await first.catchUp('target');
-  const sourceSeries = seriesOf(await first.source.value('SELECT @@version'));
-  const targetSeries = seriesOf(await first.target.value('SELECT @@version'));
+async function compare(threads: Replica[][], options: CompareOptions): Promise<Comparison[]> {
+  const { only, schemas, alreadyEqual = {}, from, onEqual, onPosition, onProgress } = options;
+  const [replicas = []] = threads;
+  const first = (replicas[0] as Replica).pair;
   const includes = ({ schema, name }: Named): boolean =>
     only?.some((it) => it.schema === schema && it.name === name) ?? true;
-  const isSameSeries = sourceSeries === targetSeries;
-  const { differences, changing } = await compareDefinitions(first, {
-    isSameSeries,
-    includes,
-    schemas,
-  });
-  const skipped = new Map([...changing].map((name) => [name, 'its definition kept changing']));
-  const reported = new Set(differences.map(({ name }) => name));
+  const gtids = await first.catchUp('target');
+  const series = [seriesOf(await first.source.value('SELECT @@version'))];
+  const readings = new Map<boolean, Reading>();
+  for (const { pair, findings } of replicas) {
+    series.push(seriesOf(await pair.target.value('SELECT @@version')));
+    const isSameSeries = series[0] === series.at(-1);
+    const scope = { isSameSeries, includes, schemas };
+    const found = await compareDefinitions(pair, scope, readings.get(isSameSeries));
+    readings.set(isSameSeries, found.source);
+    findings.differences.push(...found.differences);
+    for (const { name } of found.differences) findings.ended.add(name);
+    for (const name of found.changing) findings.skipped.set(name, 'its definition kept changing');
+  }
+  readings.clear();
   const tables = (await readTables(first.source, schemas)).filter(includes);
   const idsOf = await readExchangeableIds(first.source, tables, schemas);
   const identityOf = (table: Table): string => digestOf(table, idsOf(table));
+  const isUnequal = (name: string): boolean => replicas.some(({ findings }) => findings.has(name));
+  const unequal: string[] = [];
+  let equalRows = from?.rows ?? 0;
   const rowOptions: RowOptions = {
-    hasMysql57: Math.min(sourceSeries, targetSeries) < MYSQL_8,
-    ignoresJsonTypes: options.ignoresJsonTypes,
+    ...options,
+    hasMysql57: Math.min(...series) < MYSQL_8,
     hasFullRowImages: (await first.source.value(FULL_ROW_IMAGES)) === '1',
     mode: await readComputingMode(first.source),
-    rangeBytes,
-    schemas,
-    onDifference(table, detail) {
-      const name = displayName(table);
-      if (!reported.has(name)) differences.push({ kind: 'table', name, problem: 'rows', detail });
-      reported.add(name);
+    onRange({ table, rows }, rest) {
+      const place = placeOf(table);
+      if (place.table < (from?.table ?? '') || unequal.length > MAX_AGAIN) return;
+      const again = [...unequal, displayName(table)].filter(isUnequal);
+      onPosition?.({ ...place, rest, tableRows: rows, rows: equalRows, again });
     },
-    onSkip: (table, cause) => void skipped.set(displayName(table), cause),
     onEnd({ table, rows }) {
-      const name = displayName(table);
-      if (!reported.has(name) && !skipped.has(name)) onEqual?.({ [identityOf(table)]: rows });
+      if (isUnequal(displayName(table))) return void unequal.push(displayName(table));
+      equalRows += rows;
+      onEqual?.({ [identityOf(table)]: rows });
     },
   };
-  for (const pair of pairs) await pair.limitStatements();
-  const wanted = tables.filter((table) => !reported.has(displayName(table)));
-  const rowsOf = (table: Table): number | undefined => alreadyEqual[identityOf(table)];
-  const walk = new TableWalk(wanted.filter((table) => rowsOf(table) === undefined));
-  const withEarlier = countingEarlier(wanted, rowsOf);
-  await walk.run(
-    pairs.map((pair) => rowComparer(pair, rowOptions)),
-    (progress) => onProgress(withEarlier(progress)),
-  );
-  const gtidsAfter = await first.retrying(() => executedGtids(first.source));
-  const otherwise = skipped.size > 0 ? 'incomplete' : 'equal';
-  return {
-    verdict: differences.length > 0 ? 'different' : otherwise,
-    tables: tables.length,
-    rows: withEarlier(walk.progress()).rows,
-    differenceCount: differences.length,
-    differences: differences.toSorted((a, b) => a.name.localeCompare(b.name)).slice(0, MAX_LISTED),
-    skippedCount: skipped.size,
-    skipped: [...skipped].slice(0, MAX_LISTED).map(([name, cause]) => ({ name, cause })),
-    gtids: gtidsAfter === gtids ? gtids : null,
+  await first.pace.rest();
+  for (const { pair } of threads.flat())
+    await Promise.all([pair.limitStatements(), pair.pace.begin()]);
+  const scanOf = (table: Table): TableScan => {
+    const rows = alreadyEqual[identityOf(table)];
+    return Object.assign(scanFrom(from, table), rows !== undefined && { rows, isExhausted: true });
   };
+  const walk = new TableWalk(tables.sort(byName), { scanOf, keepsOrder: onPosition !== undefined });
+  await walk.run(
+    threads.map((thread) => rowComparer(thread, rowOptions)),
+    (progress) => onProgress?.(progress),
+  );
+  const isStill = gtids === (await first.retrying(() => executedGtids(first.source)));
+  const rows = walk.progress().rows + (from?.rows ?? 0);
+  const common = { tables: tables.length, rows, gtids: isStill ? gtids : null };
+  return replicas.map(({ findings }) => ({ ...findings.result(), ...common }));
 }
 
 /** A table that is rebuilt, or replaced by another one, has another identity. */
@@ -121,23 +150,4 @@ function digestOf(table: Table, ids: string): string {
   // Earlier versions have recorded such a table as equal without reading its indexes.
   if (mayHaveComputedIndex(table)) identity.push('indexes');
   return hash('sha256', JSON.stringify(identity), 'base64').slice(0, 16);
-}
-
-/** Adds the tables that an earlier run has compared to the progress with the others. */
-function countingEarlier(
-  tables: readonly Table[],
-  rowsOf: (table: Table) => number | undefined,
-): (progress: TableProgress) => TableProgress {
-  const earlier = tables.filter((table) => rowsOf(table) !== undefined);
-  const bytesOf = (all: readonly Table[]): number => all.reduce((sum, it) => sum + it.bytes, 0);
-  const share = bytesOf(earlier) / Math.max(1, bytesOf(tables));
-  const rows = earlier.reduce((sum, table) => sum + (rowsOf(table) ?? 0), 0);
-  return (progress) => ({
-    ...progress,
-    tablesDone: progress.tablesDone + earlier.length,
-    tablesTotal: tables.length,
-    rows: progress.rows + rows,
-    rowsTotal: progress.rowsTotal + rows,
-    percent: Math.floor(progress.percent + (100 - progress.percent) * share),
-  });
 }

@@ -66,12 +66,13 @@ export interface DefinitionScope {
   includes(object: Named): boolean;
   /** The source's schemas that are replicated. */
   readonly schemas?: SchemaSelection | undefined;
+  readonly afterTable?: () => Promise<void>;
 }
 
 /** A digest for each `partKey`, under the schema's name on the replica. */
 export async function readDefinitions(
   connection: ByteConnection,
-  { isSameSeries, includes, schemas }: DefinitionScope,
+  { isSameSeries, includes, schemas, afterTable }: DefinitionScope,
   side: 'source' | 'target',
 ): Promise<Map<string, string>> {
   // The replica is read without a filter, so that extra schemas are reported.
@@ -90,6 +91,7 @@ export async function readDefinitions(
     const create = await showCreateTable(connection, table).catch(nullIfDropped);
     if (create !== null)
       add('table', table, tableParts(table, renamed(create, newName), isSameSeries));
+    await afterTable?.();
   }
   for (const query of objectQueries((column) => isSelectedSql(column, selection))) {
     for (const { kind, db, name, ...parts } of await connection.records(query)) {

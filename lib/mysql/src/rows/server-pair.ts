@@ -1,19 +1,14 @@
-/** A session on a source and one on its replica, which limit their share of the servers' time. */
+/** A session on a source and one on its replica. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { isNotOperatorSql } from '@radondb/api/v1';
 import { type ByteConnection, SqlError } from '../client/connection.ts';
 import type { ServerLogin } from '../client/login.ts';
 import { textLiteral } from '../sql/names.ts';
-import { executedGtids, openReader } from './session.ts';
+import { Pace, type PaceOptions } from './pace.ts';
+import { executedGtids, openReader, withSessions } from './session.ts';
 
 export type Side = 'source' | 'target';
 
-export interface PairOptions {
-  readonly signal: AbortSignal;
-  /** The share of time in which a statement runs, above 0 and at most 1. Default: 1. */
-  readonly load?: number | undefined;
-  /** Up to this much query time is not followed by pauses while no client is at work. Default: 0. */
-  readonly idleWorkMs?: number | undefined;
+export interface PairOptions extends PaceOptions {
   /** A table for which a statement takes longer is skipped. Default: no limit. */
   readonly maxStatementMs?: number | undefined;
   /** How long one server may take to catch up with the other. Default: 60 seconds. */
@@ -23,15 +18,6 @@ export interface PairOptions {
 }
 
 const RETRY_PAUSE_MS = 2_000;
-/** Looking for clients costs about as much as a small table, so it is done only this often. */
-const LOOK_AFTER_WORK_MS = 25;
-const CLIENT_ACTIVITY = `SELECT
-  (SELECT COUNT(*) FROM performance_schema.threads
-    WHERE ${isNotOperatorSql('PROCESSLIST_USER')} AND PROCESSLIST_COMMAND IN ('Query', 'Execute')
-      AND NAME = 'thread/sql/one_connection'),
-  (SELECT SUM(VARIABLE_VALUE) FROM performance_schema.status_by_user
-    WHERE ${isNotOperatorSql('USER')} AND VARIABLE_NAME = 'Questions'),
-  @@GLOBAL.gtid_executed`;
 
 export class CatchUpError extends Error {
   override readonly name = 'CatchUpError';
@@ -50,25 +36,22 @@ export class CatchUpError extends Error {
 type Sessions = Readonly<Record<Side, ByteConnection>>;
 
 export class ServerPair {
+  /** The pairs of one thread share it. */
+  readonly pace: Pace;
   readonly #logins: Record<Side, ServerLogin>;
   readonly #options: PairOptions;
-  #sessions: Sessions;
-  /** The query time since the last pause. */
-  #workMs = 0;
-  #idleWorkMs: number;
-  #activity = '';
+  #sessions!: Sessions;
+  #isOpen = false;
 
-  private constructor(logins: Record<Side, ServerLogin>, sessions: Sessions, options: PairOptions) {
+  constructor(logins: Record<Side, ServerLogin>, pace: Pace, options: PairOptions) {
+    this.pace = pace;
     this.#logins = logins;
-    this.#sessions = sessions;
     this.#options = options;
-    this.#idleWorkMs = options.idleWorkMs ?? 0;
   }
 
-  static async open(logins: Record<Side, ServerLogin>, options: PairOptions): Promise<ServerPair> {
-    const pair = new ServerPair(logins, await openSessions(logins, options.signal), options);
-    if (pair.#idleWorkMs > 0) await pair.#wasIdle();
-    return pair;
+  async open(): Promise<void> {
+    this.#sessions = await openSessions(this.#logins, this.#options.signal);
+    this.#isOpen = true;
   }
 
   get source(): ByteConnection {
@@ -86,57 +69,26 @@ export class ServerPair {
   }
 
   /** Repeats `work` in new sessions, with limited statements, after a lost connection or a lag. */
-  async retrying<T>(work: () => Promise<T>): Promise<T> {
+  async retrying<T>(work: (isRepeated: boolean) => Promise<T>): Promise<T> {
     const { signal, retrySeconds = 0 } = this.#options;
     let deadlineMs: number | null = null;
     for (;;) {
       try {
-        if (deadlineMs !== null) {
-          this.#sessions = await openSessions(this.#logins, signal);
+        if (!this.#isOpen) {
+          await this.open();
           await this.limitStatements();
+          // A statement that waited for a dead connection was no load on the server.
+          await this.pace.begin();
         }
-        return await work();
+        return await work(deadlineMs !== null);
       } catch (error) {
         deadlineMs ??= performance.now() + 1_000 * retrySeconds;
         if (!isTemporary(error) || performance.now() >= deadlineMs) throw error;
-        this.source.close();
-        this.target.close();
-        // A statement that waited for a dead connection was no load on the server.
-        this.#workMs = 0;
+        for (const session of Object.values(this.#sessions ?? {})) session.close();
+        this.#isOpen = false;
         await delay(RETRY_PAUSE_MS, undefined, { signal });
       }
     }
-  }
-
-  /** Counts the time of `work` toward the next `rest`. */
-  async timed<T>(work: () => Promise<T>): Promise<T> {
-    const startedMs = performance.now();
-    try {
-      return await work();
-    } finally {
-      this.#workMs += performance.now() - startedMs;
-    }
-  }
-
-  /** Pauses in proportion to the work since the last pause. */
-  async rest(): Promise<void> {
-    const { load = 1, signal } = this.#options;
-    const workMs = this.#workMs;
-    const mayGoOn = workMs < this.#idleWorkMs;
-    if (load === 1 || workMs === 0 || (mayGoOn && workMs < LOOK_AFTER_WORK_MS)) return;
-    this.#workMs = 0;
-    if (mayGoOn && (await this.#wasIdle())) this.#idleWorkMs -= workMs;
-    else await delay(workMs * (1 / load - 1), undefined, { signal });
-  }
-
-  /** Whether no client of either server has been at work since the last call. */
-  async #wasIdle(): Promise<boolean> {
-    const read = () =>
-      Promise.all([this.source, this.target].map((it) => it.rows(CLIENT_ACTIVITY)));
-    const rows = (await this.retrying(() => this.timed(read))).flat();
-    const before = this.#activity;
-    this.#activity = String(rows);
-    return this.#activity === before && rows.every(([running]) => running === '0');
   }
 
   /** Waits until `side` has every transaction that the other has now, and returns that set. */
@@ -145,9 +97,26 @@ export class ServerPair {
     const seconds = this.#options.catchUpSeconds ?? 60;
     const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET(${textLiteral(gtids)}, 1)`;
     for (let waited = 0; waited < seconds; waited += 1)
-      if ((await this[side].value(wait)) === '0') return gtids;
+      if ((await this.pace.waiting(() => this[side].value(wait))) === '0') return gtids;
     throw new CatchUpError(side, seconds);
   }
+}
+
+/** Reads a value on both servers, once they answer and the replica has caught up. */
+export function readWhenReady(
+  logins: Record<Side, ServerLogin>,
+  query: string,
+  options: PairOptions,
+): Promise<Record<Side, string>> {
+  return withSessions(options.signal, (signal) => {
+    const pair = new ServerPair(logins, new Pace(options, () => []), { ...options, signal });
+    return pair.retrying(async () => {
+      await pair.catchUp('target');
+      await using source = pair.source,
+        target = pair.target;
+      return { source: await source.value(query), target: await target.value(query) };
+    });
+  });
 }
 
 async function openSessions(
@@ -169,7 +138,7 @@ async function openSessions(
   }
 }
 
-function isTemporary(error: unknown): boolean {
+export function isTemporary(error: unknown): boolean {
   if (error instanceof CatchUpError) return error.code === 'TARGET_BEHIND';
   return error instanceof SqlError && error.errno === null;
 }

@@ -14,6 +14,10 @@ export interface WalkOptions {
   /** For visitors that count rows themselves, including those of an earlier walk. */
   readonly rowsDone?: (table: Table) => number;
   readonly isSmallestFirst?: boolean;
+  /** A scan that is exhausted from the start counts as done. */
+  readonly scanOf?: (table: Table) => TableScan;
+  /** The tables are taken in the given order. */
+  readonly keepsOrder?: boolean;
 }
 
 const PROGRESS_MS = 1_000;
@@ -23,17 +27,20 @@ export class TableWalk {
   readonly #waiting: TableScan[];
   /** The scans that have begun and not ended, with the number of threads that work on each. */
   readonly #active = new Map<TableScan, number>();
-  readonly #done = new Set<TableScan>();
+  readonly #done: Set<TableScan>;
   readonly #startedMs = performance.now();
   readonly #rowsDone: WalkOptions['rowsDone'];
   /** The work that an earlier walk did, which does not count toward this walk's speed. */
   readonly #initialFraction: number;
 
-  constructor(tables: readonly Table[], { rowsDone, isSmallestFirst }: WalkOptions = {}) {
-    this.#scans = tables.map((table) => new TableScan(table));
+  constructor(tables: readonly Table[], options: WalkOptions = {}) {
+    const { rowsDone, isSmallestFirst, keepsOrder, scanOf = (it) => new TableScan(it) } = options;
+    this.#scans = tables.map(scanOf);
+    this.#done = new Set(this.#scans.filter((it) => it.isExhausted));
+    this.#waiting = this.#scans.filter((it) => !it.isExhausted);
     // The largest is taken first, so that a table that cannot be divided does not end up last.
-    this.#waiting = this.#scans.toSorted((a, b) => a.table.bytes - b.table.bytes);
-    if (isSmallestFirst) this.#waiting.reverse();
+    if (!keepsOrder) this.#waiting.sort((a, b) => a.table.bytes - b.table.bytes);
+    if (isSmallestFirst || keepsOrder) this.#waiting.reverse();
     this.#rowsDone = rowsDone;
     this.#refreshRowCounts();
     this.#initialFraction = this.#fraction();

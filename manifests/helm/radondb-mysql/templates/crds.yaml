@@ -822,7 +822,7 @@ spec:
                   type: object
                   required:
                     - schedule
-                  description: Compares the rows of the replicas with those of the primary on a schedule. Differences are reported and never repaired automatically.
+                  description: Compares the rows of the replicas with the primary on a schedule.
                   properties:
                     schedule:
                       type: string
@@ -844,7 +844,7 @@ spec:
                       minimum: 1
                       maximum: 100
                       default: 5
-                      description: The share of time in which the comparison runs a query.
+                      description: The share of time that it uses while clients are at work.
                 accounts:
                   type: object
                   description: Controls which namespaces can manage accounts and schemas in this cluster.
@@ -6027,21 +6027,21 @@ spec:
                     - updatedAt
                     - differences
                     - notCompared
-                  description: The results of row comparisons between the members.
+                  description: The results of row comparisons.
                   properties:
                     updatedAt:
                       type: string
-                      description: When the last comparison of any tables finished (RFC 3339).
+                      description: When any tables were last compared (RFC 3339).
                     comparedAt:
                       type: string
-                      description: When the last comparison of all tables finished (RFC 3339).
+                      description: When all tables of all members were last compared (RFC 3339).
                     clearedAt:
                       type: string
                       description: When a member last stopped differing (RFC 3339). New members do not start from an earlier volume snapshot.
                     differences:
                       type: array
                       x-kubernetes-list-type: atomic
-                      description: At most 20 for each member. They stay until a comparison or a rebuild clears them.
+                      description: At most 20 for each member, until a comparison or a rebuild clears them.
                       items:
                         type: object
                         required:
@@ -6050,27 +6050,27 @@ spec:
                           - object
                           - detail
                           - foundAt
-                        description: One object that differs on one member.
+                        description: One object on one member.
                         properties:
                           member:
                             type: string
-                            description: The member that differs, or "site NAME" for a standby as a whole.
+                            description: The member, or "site NAME" for a standby as a whole.
                           source:
                             type: string
-                            description: The primary or the active site that it was compared with.
+                            description: The primary or active site that it differs from.
                           object:
                             type: string
-                            description: The table or other object, as schema.name.
+                            description: The object, as schema.name.
                           detail:
                             type: string
                             description: What differs.
                           foundAt:
                             type: string
-                            description: When the comparison finished (RFC 3339).
+                            description: When it was found (RFC 3339).
                     notCompared:
                       type: array
                       x-kubernetes-list-type: atomic
-                      description: What could not be compared since the last comparison of all tables began.
+                      description: What could not be compared.
                       items:
                         type: string
                         description: A member or table, and the cause.
@@ -6412,6 +6412,9 @@ spec:
                       epoch:
                         type: integer
                         description: "Switchover: the old epoch while running, then the new epoch. Recover: the last epoch before the recovery."
+                      checkpoint:
+                        type: string
+                        description: "Verify: the saved progress, encrypted."
                       podUid:
                         type: string
                         description: "Member restart: the pod that is being replaced."
@@ -6429,7 +6432,7 @@ spec:
                         description: When the operation started (RFC 3339).
                       finishedAt:
                         type: string
-                        description: When the operation finished (RFC 3339). Omitted while it is running.
+                        description: When the operation finished (RFC 3339).
                 application:
                   type: object
                   required:

@@ -77,7 +77,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await becomes('RowsEqual');
   });
 
-  it('does not hold up a failover, and starts again on the new primary', async () => {
+  it('does not hold up a failover, and continues on the new primary', async () => {
     await demo.sql(`CREATE TABLE ledger.large (id SERIAL PRIMARY KEY, v CHAR(200));
       INSERT INTO ledger.large (v) SELECT SHA2(a.id, 512) FROM ledger.account a, ledger.account b WHERE b.id < 40`);
     await demo.whole();

@@ -6,16 +6,16 @@
 import { FORMER_KEYS_FILE, LINK_FILES, type MysqlCluster } from '@radondb/api';
 import { isNotFound, type KubeReader, keyOf, unless } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
+import { Seal } from '@radondb/runtime';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import type { Verdict } from '../verdict.ts';
 import { secretText } from './connection-secret.ts';
 import type { UserObservation } from './observe.ts';
-import { PasswordSeal } from './seal.ts';
 import { checkPassword, type StandbyPasswordDeps } from './standby-password.ts';
 
 export interface Sharing {
   /** Absent while the link Secret is missing. */
-  readonly seal?: PasswordSeal | undefined;
+  readonly seal?: Seal | undefined;
   /** The account's password, which the connection Secret must get first. */
   readonly inherited?: string;
   /** Why nothing may be changed now. */
@@ -42,7 +42,7 @@ export async function observeSharing(
   const name = { namespace: cluster.name.namespace, name: spec.sites.secretName };
   const link = await deps.client.get(SECRETS, name, { signal }).catch(unless(isNotFound));
   const key = secretText(link, LINK_FILES.sharedKey);
-  const seal = key ? new PasswordSeal(key, keyOf(object.metadata)) : undefined;
+  const seal = key ? new Seal(key, 'account password', keyOf(object.metadata)) : undefined;
   const check = (password: string) => checkPassword(deps, observation, password, signal);
   const isStandby = cluster.activeSite !== undefined;
   const unanswered = isStandby ? {} : { obstacle: UNANSWERED };
@@ -51,7 +51,8 @@ export async function observeSharing(
   if (!answer.differs || !(isStandby || answer.isInherited === true)) return { seal };
   const keys = [key ?? '', ...(secretText(link, FORMER_KEYS_FILE) ?? '').split('\n')];
   const open = (it: string) =>
-    new PasswordSeal(it, keyOf(object.metadata)).open(answer.sealedPassword ?? '') ?? [];
+    new Seal(it, 'account password', keyOf(object.metadata)).open(answer.sealedPassword ?? '') ??
+    [];
   const [inherited = null] = keys.filter(Boolean).flatMap(open);
   // The account can have got another password since the encrypted one was stored.
   const confirmed = inherited === null ? answer : await check(inherited);

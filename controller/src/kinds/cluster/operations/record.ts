@@ -7,7 +7,7 @@ export function withMessage(record: OperationStatus, message: string): Operation
 }
 
 export function ended(
-  record: OperationStatus,
+  { checkpoint: _obsolete, ...record }: OperationStatus,
   state: 'Done' | 'Refused' | 'Failed',
   message: string,
   { now }: { readonly now: string },

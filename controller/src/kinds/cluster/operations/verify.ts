@@ -1,7 +1,7 @@
 /**
  * Compares the rows of the other members with those of the primary, or those of a standby's lead
  * with the active site. Whoever is the primary or lead is asked until its report names the ID, so
- * after a change of primary the comparison starts again.
+ * after a change of primary the comparison continues, from the checkpoint in its record.
  */
 import type { MemberReport, OperationStatus } from '@radondb/api';
 import { siteLabel, VERIFY_LEASE_MS, type VerifyRun } from '@radondb/api/agent-protocol';
@@ -64,9 +64,11 @@ async function send(
   { members, target, signal }: CallContext,
 ): Promise<OperationStatus> {
   if (target === null) return record;
+  const { checkpoint } = record;
+  const request = { id, loadPercent, ...(site && { site }), ...(checkpoint && { checkpoint }) };
   // The next reconcile repeats a call that has failed.
   await members
-    .verify(target, { id, loadPercent, ...(site && { site }) }, { signal, timeoutMs: ANSWER_MS })
+    .verify(target, request, { signal, timeoutMs: ANSWER_MS })
     .catch(() => signal.throwIfAborted());
   return record;
 }
@@ -86,13 +88,15 @@ function poll(record: OperationStatus, request: Request | null, input: Operation
     return ended(record, 'Failed', 'This site has become the active one.', input);
   const running = source.verify?.running;
   if (running?.id !== record.id || running.member === '') return record;
+  const { checkpoint } = running;
+  const saved = checkpoint && checkpoint !== record.checkpoint ? { ...record, checkpoint } : record;
   // Each new message is a write of the status.
   const percent = Math.floor(running.percent / 5) * 5;
   const progress = `Comparing ${running.member} with ${referenceOf(request, input)}: ${percent} %`;
-  if (record.message.startsWith(progress)) return record;
+  if (record.message.startsWith(progress)) return saved;
   const minutes = Math.round((running.secondsLeft ?? 0) / 60);
   return withMessage(
-    record,
+    saved,
     minutes < 2 ? `${progress}.` : `${progress}, about ${minutes} minutes left.`,
   );
 }

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
+import { Seal } from '@radondb/runtime';
 import * as fc from 'fast-check';
-import { PasswordSeal } from '../../../../src/kinds/accounts/user/seal.ts';
 import { DONE, messageOf, World } from '../world.ts';
 
 const named = (name) => ({ namespace: 'shop', name });
@@ -80,7 +80,10 @@ test('an object that is created after a new pairing keeps the password', async (
   await reconcile(west);
   const { password, sealedPassword } = west.asked.at(-1).request;
   assert.equal(password, passwordOf(east));
-  assert.equal(new PasswordSeal('new'.repeat(20), 'shop/app').open(sealedPassword), password);
+  assert.equal(
+    new Seal('new'.repeat(20), 'account password', 'shop/app').open(sealedPassword),
+    password,
+  );
 });
 
 test('the Secret counts at the site that manages the account', async () => {
@@ -124,11 +127,11 @@ test('the active site follows a new link key while a former password is valid', 
 });
 
 test('a sealed password opens only for its MysqlUser', async () => {
-  const seal = new PasswordSeal(KEY, 'shop/app');
+  const seal = new Seal(KEY, 'account password', 'shop/app');
   const property = fc.property(fc.string({ unit: 'grapheme' }), fc.string(), (password, noise) => {
     const text = seal.seal(password);
-    assert.equal(new PasswordSeal(`${KEY}\n`, 'shop/app').open(text), password);
-    assert.equal(new PasswordSeal(KEY, 'team/app').open(text), null);
+    assert.equal(new Seal(`${KEY}\n`, 'account password', 'shop/app').open(text), password);
+    assert.equal(new Seal(KEY, 'account password', 'team/app').open(text), null);
     assert.equal(seal.open(noise), null);
   });
   await fc.assert(property, { seed: 38 });

@@ -26,8 +26,10 @@ async function comparing(spec = {}, report = {}) {
   const agents = new Map(['demo-0', 'demo-1', 'demo-2'].map((name) => [name, { finished: [] }]));
   const calls = [];
   reporting(world, ({ member }) => ({ verify: agents.get(member), ...report }));
-  world.members.verify = async ({ member }, { id, loadPercent, site }) => {
-    calls.push(`${member} ${id} ${loadPercent}${site ? ' site' : ''}`);
+  world.members.verify = async ({ member }, { id, loadPercent, site, checkpoint }) => {
+    calls.push(
+      `${member} ${id} ${loadPercent}${site ? ' site' : ''}${checkpoint ? ` from ${checkpoint}` : ''}`,
+    );
     agents.get(member).running = {
       id,
       member: 'demo-1',
@@ -99,7 +101,7 @@ test('a difference is reported once with the rebuild command, and stays until th
   assert.equal(state(), 'Unknown ComparisonIncomplete');
 });
 
-test('a switchover does not wait for a comparison, which starts again on the new primary', async () => {
+test('a switchover does not wait for a comparison, which moves to the new primary', async () => {
   const { world, calls, finish, request } = await comparing();
   await finish({ 'demo-1': differing('shop.tag'), 'demo-2': EQUAL }, ['shop.tag']);
   await request('a');
@@ -234,3 +236,55 @@ test('the status keeps the time at which a member stopped differing', async () =
   assert.ok(Date.parse(clearedAt) >= repairedMs);
   assert.equal(await clearedAfter(EQUAL), clearedAt);
 });
+
+test('the next primary, or a restarted one, gets the latest checkpoint', async () => {
+  const { world, agents, calls, finish, request } = await comparing();
+  await request('a');
+  for (const checkpoint of ['one', 'two']) {
+    agents.get('demo-0').running.checkpoint = checkpoint;
+    await pass(world, 2);
+  }
+  ask(world, 'switchover', 's to=demo-1');
+  await pass(world, 4);
+  // An agent of 0.6.0 reports no checkpoint either.
+  agents.set('demo-1', { finished: [] });
+  await pass(world, 2);
+  assert.deepEqual(calls, ['demo-0 a 5', 'demo-1 a 5 from two', 'demo-1 a 5 from two']);
+  await finish({ 'demo-0': EQUAL, 'demo-2': EQUAL });
+  assert.ok(operations(world).every((it) => it.state === 'Done' && !('checkpoint' in it)));
+});
+
+test('only a comparison that has reached every member counts as the last complete one', async () => {
+  const { world, finish, request } = await comparing();
+  await request('a');
+  const completeAt = new Date(world.nowMs).toISOString();
+  await finish({ 'demo-1': EQUAL, 'demo-2': EQUAL });
+  await request('b');
+  await finish({ 'demo-1': EQUAL, 'demo-2': 'Cannot connect' });
+  assert.equal(statusOf(world).verify.comparedAt, completeAt);
+});
+
+test('a table that cannot be compared is reported, and blocks no restart', async () => {
+  const skipped = [{ name: 'shop.log', cause: 'a query took too long' }];
+  const result = { ...EQUAL, verdict: 'incomplete', skippedCount: 1, skipped };
+  assert.deepEqual(await afterRestart(result), ['Unknown ComparisonIncomplete', 'Done', 'Done']);
+  assert.deepEqual(await afterRestart(differing('shop.t')), [
+    'False RowsDiffer',
+    'Refused',
+    'Running',
+  ]);
+});
+
+/** The condition, and the states of a switchover, as a drain needs it, and of a rolling restart. */
+async function afterRestart(result) {
+  const { world, finish, request, state } = await comparing();
+  await request('a');
+  await finish({ 'demo-1': result, 'demo-2': result });
+  const states = [state()];
+  for (const name of ['switchover', 'restart']) {
+    ask(world, name, 'r');
+    await pass(world, 20);
+    states.push(operations(world).find(({ operation }) => operation === name).state);
+  }
+  return states;
+}

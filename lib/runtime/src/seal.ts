@@ -1,29 +1,26 @@
-/** Encrypts a generated password, so that it can replicate to the other site with its account. */
+/** Encrypts a short text that is stored where others can read it. */
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
-export class PasswordSeal {
+export class Seal {
   readonly #key: Buffer;
   readonly #nonceKey: Buffer;
 
-  /**
-   * @param sharedKey of the link Secret
-   * @param owner `NAMESPACE/NAME` of the MysqlUser. No other object can open the password.
-   */
-  constructor(sharedKey: string, owner: string) {
-    const derive = (purpose: string): Buffer =>
-      createHmac('sha256', sharedKey.trim()).update(`${purpose}\0${owner}`).digest();
-    this.#key = derive('account password');
-    this.#nonceKey = derive('account password nonce');
+  /** The text can be opened only for the same purpose and owner. */
+  constructor(sharedKey: string, purpose: string, owner: string) {
+    const derive = (use: string): Buffer =>
+      createHmac('sha256', sharedKey.trim()).update(`${use}\0${owner}`).digest();
+    this.#key = derive(purpose);
+    this.#nonceKey = derive(`${purpose} nonce`);
   }
 
-  /** The same password gives the same text, so that a repeated request changes nothing. */
-  seal(password: string): string {
-    const nonce = createHmac('sha256', this.#nonceKey).update(password).digest();
+  /** The same text gives the same result, so that a repeated request changes nothing. */
+  seal(text: string): string {
+    const nonce = createHmac('sha256', this.#nonceKey).update(text).digest();
     const cipher = createCipheriv('aes-256-gcm', this.#key, nonce.subarray(0, NONCE_BYTES));
-    const body = Buffer.concat([cipher.update(password), cipher.final()]);
+    const body = Buffer.concat([cipher.update(text), cipher.final()]);
     const parts = [nonce.subarray(0, NONCE_BYTES), cipher.getAuthTag(), body];
     return Buffer.concat(parts).toString('base64');
   }
