@@ -97,7 +97,9 @@ async function* routes({ read, load, has }) {
     box: 'local-runtime',
   };
   for (const [name, folder] of Object.entries(folders)) {
-    const texts = read(`${folder}/src/**/*.ts`, ['**/api-server/**']);
+    const own = read(`${folder}/src/**/*.ts`, ['**/api-server/**']);
+    const hasProbes = own.some((text) => text.includes('createProbeApp('));
+    const texts = hasProbes ? [...own, ...read('lib/runtime/src/probes.ts')] : own;
     for (const [, method, path] of matches(texts, /\bapp\.(get|post)\(\s*'(\/[^']*)'/g))
       yield `route ${name} ${method.toUpperCase()} ${path}`;
   }
