@@ -133,15 +133,8 @@ async function apply(
     const successors = plan.successors.map((it) => (isCopy ? { ...it, verified: null } : it));
     mayDelete = await checkSuccessors(job, successors, maxReadBytes);
   });
-  // The additional attempts get past backups that are held or locked.
-  for (const backup of mayDelete ? plan.expired.slice(0, 2 * MAX_DELETIONS) : []) {
-    if (deleted.size >= MAX_DELETIONS) break;
-    await attempt(async () => {
-      await removeBackup({ ...job, timeline: backup.timeline }, backup.id);
-      deleted.add(backup.id);
-    });
-  }
-  for (const { id } of plan.expired) if (!deleted.has(id)) left.add(id);
+  if (mayDelete) await removeExpired(job, plan.expired, { deleted, attempt });
+  for (const { id } of plan.expired.filter((it) => !deleted.has(it.id))) left.add(id);
   for (const id of plan.abandoned) await attempt(() => removeBackup(job, id));
   for (const it of mayDelete ? ended : [])
     await attempt(() => expireTimeline({ ...job, timeline: it }));
@@ -163,6 +156,18 @@ async function apply(
   await attempt(() => markKeepers(job, policy));
   const problem = suspended ?? plan.growth;
   if (problem !== undefined) throw new Error(problem);
+}
+
+/** The additional attempts get past backups that the store refuses to delete. */
+async function removeExpired(
+  job: Job,
+  expired: readonly StoredBackup['manifest'][],
+  { deleted, attempt }: Pick<Run, 'deleted' | 'attempt'>,
+): Promise<void> {
+  for (const { id, timeline } of expired.slice(0, 2 * MAX_DELETIONS)) {
+    if (deleted.size >= MAX_DELETIONS) return;
+    await attempt(() => removeBackup({ ...job, timeline }, id).then(() => deleted.add(id)));
+  }
 }
 
 async function prune({ store, timeline, signal }: Job, covered: GtidSet): Promise<void> {
