@@ -14,6 +14,7 @@ import { binlogLines } from './binlog-lines.ts';
 import {
   expiryLineOf,
   failoverEstimateOf,
+  lastComparisonOf,
   latencyLines,
   recoverableOf,
   secondStoreOf,
@@ -53,6 +54,7 @@ export function clusterLines(
     ...uncleanShutdownOf(cluster, terminal),
     ...recoverableOf(cluster, terminal),
     ...secondStoreOf(cluster, terminal),
+    ...lastComparisonOf(cluster, terminal),
     ...lastChangeOf(view.cluster, terminal),
     ...(isRunning ? binlogLines(cluster, terminal) : []),
   ];

@@ -97,3 +97,8 @@ export function secondStoreOf({ status }: MysqlCluster, terminal: Terminal): rea
   const text = recoverable ? `${recoverable.from} to ${recoverable.to}` : alone;
   return [terminal.paint('dim', `second store: ${text}`)];
 }
+
+export function lastComparisonOf({ status }: MysqlCluster, terminal: Terminal): readonly string[] {
+  const at = status?.verify?.comparedAt;
+  return at === undefined ? [] : [terminal.paint('dim', `last complete row comparison: ${at}`)];
+}

@@ -8,6 +8,7 @@ import { healthOf, lastChangeOf, memberCells, primaryOf } from '../output/cluste
 import {
   expiryLineOf,
   failoverEstimateOf,
+  lastComparisonOf,
   latencyLines,
   recoverableOf,
   secondStoreOf,
@@ -56,6 +57,7 @@ export function kubeClusterLines(
     ...storageLineOf(cluster, terminal),
     ...recoverableOf(cluster, terminal),
     ...secondStoreOf(cluster, terminal),
+    ...lastComparisonOf(cluster, terminal),
     ...lastChangeOf(cluster, terminal),
     ...endpointLines(cluster, terminal),
     ...binlogLines(cluster, terminal),

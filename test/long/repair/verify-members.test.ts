@@ -143,6 +143,32 @@ describe('the comparison of members', { skip }, () => {
     assert.equal(results[0].comparison.rows, ROWS);
   });
 
+  it('marks a difference that is only in generated values, and finds another behind it', async (t) => {
+    t.after(() => everywhere('DROP DATABASE zone', 'SET time_zone = DEFAULT'));
+    await servers.a.sql("SET time_zone = '+05:17'");
+    const columns = 'id INT PRIMARY KEY, n INT DEFAULT 0, at TIMESTAMP NULL';
+    await everywhere(
+      'CREATE DATABASE zone',
+      `CREATE TABLE zone.indexed (${columns}, t TIME AS (TIME(at)), KEY (t))`,
+      `CREATE TABLE zone.kept (${columns}, t TIME AS (TIME(at)) STORED)`,
+      'INSERT INTO zone.indexed (id, at) VALUES (1, FROM_UNIXTIME(1e9))',
+      'INSERT INTO zone.kept (id, at) SELECT id, IF(id IN (1, 20001), FROM_UNIXTIME(1e9), NULL) FROM shop.large',
+    );
+    const details = async () =>
+      (await compare()).flatMap(({ member, comparison }) =>
+        comparison.differences.map(
+          (it) => `${member} ${it.name} ${it.generatedOnly}: ${it.detail}`,
+        ),
+      );
+    const index = 'a zone.indexed true: the index t does not match its rows';
+    assert.deepEqual(await details(), [
+      index,
+      'a zone.kept true: at least 1 row differs in generated columns',
+    ]);
+    await servers.a.sql(`UPDATE zone.kept SET n = 1 WHERE id = ${LARGE}`);
+    assert.deepEqual(await details(), ['a zone.kept undefined: at least 1 row differs', index]);
+  });
+
   it('needs two statements for a small table on a replica, and three on the source', async (t) => {
     const before = await counting('%shop%', () => compare());
     t.after(() => everywhere('DROP DATABASE shop2'));

@@ -53,7 +53,7 @@ export async function main(
     try {
       const comparisons = await compareReplicas(source.login, logins, {
         ...{ signal, load, only, threads: 1, maxStatementMs: MAX_STATEMENT_MS, usesIdleTime: true },
-        ...{ ignoresJsonTypes: true, from: checkpoint.position },
+        ...{ ignoresJsonTypes: true, separatesGenerated: true, from: checkpoint.position },
         onPosition(position) {
           checkpoint = { origins, position };
         },

@@ -1,6 +1,6 @@
 /** The result of comparing the rows and definitions of a replica with those of its source. */
 import { type Static, Type } from 'typebox';
-import { amount, count, text, textOrNull } from './parts.ts';
+import { amount, count, flag, text, textOrNull } from './parts.ts';
 
 /** The lists of a comparison are cut off at this length. */
 export const MAX_LISTED = 20;
@@ -14,6 +14,8 @@ export const differenceSchema = Type.Object({
   problem: Type.Enum(['rows', 'definition', 'missing', 'extra'], { type: 'string' }),
   /** Which part differs. It contains no values of rows. */
   detail: text,
+  /** Only generated columns, or indexes on them or on expressions, were found to differ. */
+  generatedOnly: Type.Optional(flag),
 });
 
 export const comparisonSchema = Type.Object({

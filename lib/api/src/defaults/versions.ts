@@ -58,6 +58,8 @@ export interface VersionedDefaults {
   readonly plansForWorkers: boolean;
   /** Whether a MysqlDatabase without a collation is created with `collation_server`. */
   readonly inheritsCollation: boolean;
+  /** Whether a cluster without `spec.verify` compares its members weekly. */
+  readonly verifiesWeekly: boolean;
   /** The default of `spec.pod.tcpKeepalive`. */
   readonly tcpKeepalive: boolean;
   /** The default of `spec.monitoring.exporter.image`. */
@@ -95,6 +97,7 @@ const FIRST: VersionedDefaults = {
   platformDefaults: false,
   plansForWorkers: false,
   inheritsCollation: false,
+  verifiesWeekly: false,
   tcpKeepalive: false,
   exporterImage: 'prom/mysqld-exporter:v0.18.0',
   maxEvidencePercent: 0,
@@ -157,6 +160,7 @@ const SEVENTH: VersionedDefaults = { ...SIXTH, classicHashing: true };
 
 const EIGHTH: VersionedDefaults = {
   ...SEVENTH,
+  verifiesWeekly: true,
   rowEventBytes: 1024 ** 2,
   waitForPeer: true,
   repairsNumbering: true,

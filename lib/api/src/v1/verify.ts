@@ -7,7 +7,8 @@ export const DEFAULT_VERIFY_LOAD_PERCENT = 5;
 /** `spec.verify`. */
 export const verifySchema = Type.Object(
   {
-    schedule: scheduleSchema,
+    enabled: Type.Optional(Type.Boolean({ description: 'False turns the schedule off.' })),
+    schedule: Type.Optional(scheduleSchema),
     timeZone: Type.Optional(timeZoneSchema),
     loadPercent: Type.Optional(
       Type.Integer({
@@ -21,7 +22,8 @@ export const verifySchema = Type.Object(
   },
   {
     ...closed,
-    description: 'Compares the rows of the replicas with the primary on a schedule.',
+    description:
+      'Compares the rows of the replicas with the primary, by default weekly. On in new clusters.',
   },
 );
 
@@ -33,6 +35,7 @@ const differenceSchema = Type.Object(
     source: text('The primary or active site that it differs from.'),
     object: text('The object, as schema.name.'),
     detail: text('What differs.'),
+    generatedOnly: Type.Optional(Type.Boolean({ description: 'Only generated values differ.' })),
     foundAt: text('When it was found (RFC 3339).'),
   },
   { description: 'One object on one member.' },

@@ -46,9 +46,12 @@ export function checkSchedule(
 }
 
 export const checkVerify: ProblemRule = ({ spec: { verify } }) =>
-  verify === undefined
+  verify?.schedule === undefined
     ? []
-    : checkSchedule(verify, { path: 'spec.verify', consequence: 'no comparison would ever run' });
+    : checkSchedule(
+        { ...verify, schedule: verify.schedule },
+        { path: 'spec.verify', consequence: 'no comparison would ever run' },
+      );
 
 export const checkMaintenance: ProblemRule = ({ spec: { maintenance } }) => {
   if (maintenance === undefined) return [];

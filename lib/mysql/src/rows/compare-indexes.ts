@@ -18,6 +18,8 @@ export type Replica = { readonly pair: ServerPair; readonly findings: Findings }
 
 export interface IndexOptions extends Pick<Probe, 'mode'> {
   readonly schemas?: SchemaSelection | undefined;
+  /** Marks differences in generated values, and goes on to compare the table's other columns. */
+  readonly separatesGenerated?: boolean | undefined;
 }
 
 interface IndexRange extends Omit<Probe, 'mode'> {
@@ -65,6 +67,11 @@ export async function compareIndex(
     );
   else if ((await pair.source.value(SETTINGS)) !== (await pair.target.value(SETTINGS)))
     skip('does not match its rows with the settings of the replica');
-  else findings.differs(displayName(table), `${name} does not match its rows`);
+  else
+    findings.differs(
+      displayName(table),
+      `${name} does not match its rows`,
+      options.separatesGenerated,
+    );
   return false;
 }

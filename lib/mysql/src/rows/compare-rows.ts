@@ -124,10 +124,15 @@ async function compareRange(
       findings.skipped.set(name, 'some rows changed too often to be compared');
     return null;
   };
-  const detail = await differenceIn(table.columns);
-  if (detail === null) return;
-  findings.differs(name, detail);
-  findings.ended.add(name);
+  // Rows are identified by their primary key, so a generated column in it counts as an ordinary one.
+  const ordinary = table.columns.filter((it) => it.generated !== 'stored');
+  const separates = options.separatesGenerated && ordinary.length < table.columns.length;
+  const isKnown = findings.differsInGenerated(name);
+  const inAll = await differenceIn(separates && isKnown ? ordinary : table.columns);
+  if (inAll === null) return;
+  const detail = separates && !isKnown ? await differenceIn(ordinary) : inAll;
+  findings.differs(name, detail ?? `${inAll} in generated columns`, detail === null);
+  if (detail !== null) findings.ended.add(name);
 }
 
 function causeOf(error: SqlError, table: Table): string {

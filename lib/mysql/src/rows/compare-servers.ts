@@ -25,7 +25,9 @@ import { TableWalk } from './table-walk.ts';
 /** The number of rows of each table that was found equal, by a digest of its identity. */
 export type EqualTables = Readonly<Record<string, number>>;
 
-export interface CompareOptions extends PairOptions, Pick<RowOptions, 'ignoresJsonTypes'> {
+export interface CompareOptions
+  extends PairOptions,
+    Pick<RowOptions, 'ignoresJsonTypes' | 'separatesGenerated'> {
   /** Each has a session on each server. Default: 2. */
   readonly threads?: number | undefined;
   /** Compares these tables and nothing else. */

@@ -12,18 +12,26 @@ export class Findings {
     return this.ended.has(name) || this.#ofRows.has(name) || this.skipped.has(name);
   }
 
-  /** The first difference of a table is kept. */
-  differs(name: string, detail: string): void {
-    this.#ofRows.getOrInsert(name, { kind: 'table', name, problem: 'rows', detail });
+  /** The first difference of a table is kept, unless it is only in generated values. */
+  differs(name: string, detail: string, generatedOnly = false): void {
+    const mark = generatedOnly && { generatedOnly };
+    if (!this.#ofRows.has(name) || this.differsInGenerated(name))
+      this.#ofRows.set(name, { kind: 'table', name, problem: 'rows', detail, ...mark });
+  }
+
+  differsInGenerated(name: string): boolean {
+    return this.#ofRows.get(name)?.generatedOnly === true;
   }
 
   result(): Omit<Comparison, 'tables' | 'rows' | 'gtids'> {
+    // Differences in generated values come last, so that they never push others off the list.
+    const order = (it: Difference): string => `${Number(it.generatedOnly ?? 0)} ${it.name}`;
     const all = [...this.differences, ...this.#ofRows.values()];
     const otherwise = this.skipped.size > 0 ? 'incomplete' : 'equal';
     return {
       verdict: all.length > 0 ? 'different' : otherwise,
       differenceCount: all.length,
-      differences: all.sort((a, b) => a.name.localeCompare(b.name)).slice(0, MAX_LISTED),
+      differences: all.sort((a, b) => order(a).localeCompare(order(b))).slice(0, MAX_LISTED),
       skippedCount: this.skipped.size,
       skipped: [...this.skipped].slice(0, MAX_LISTED).map(([name, cause]) => ({ name, cause })),
     };

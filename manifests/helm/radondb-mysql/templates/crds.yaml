@@ -820,10 +820,11 @@ spec:
                       description: "Whether members are restarted in the window to get the operator's agent, and its MySQL image if that is a newer patch of spec.mysql.image. The series never changes. Default: false."
                 verify:
                   type: object
-                  required:
-                    - schedule
-                  description: Compares the rows of the replicas with the primary on a schedule.
+                  description: Compares the rows of the replicas with the primary, by default weekly. On in new clusters.
                   properties:
+                    enabled:
+                      type: boolean
+                      description: False turns the schedule off.
                     schedule:
                       type: string
                       maxLength: 256
@@ -6064,6 +6065,9 @@ spec:
                           detail:
                             type: string
                             description: What differs.
+                          generatedOnly:
+                            type: boolean
+                            description: Only generated values differ.
                           foundAt:
                             type: string
                             description: When it was found (RFC 3339).

@@ -34,6 +34,7 @@ export interface OperationsInput {
   readonly isValid: boolean;
   /** See `VersionedDefaults`. */
   readonly repairsNumbering?: boolean;
+  readonly verifiesWeekly?: boolean;
   /**
    * The ID of the recovery or restore that is restarting the cluster from one member's data (see
    * ../cluster-id.ts). Null if there is none, or while the members are stopped for it.

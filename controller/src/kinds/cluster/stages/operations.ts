@@ -18,6 +18,7 @@ export function planRequests(
   tls: TlsPlan,
 ): OperationsPlan & { readonly quorumLoss: QuorumLoss | null } {
   const { voters, members } = namesOf(persisted);
+  const defaults = versionedDefaults(persisted?.defaultsVersion ?? FIRST_DEFAULTS_VERSION);
   const input: OperationsInput = {
     cluster: observation.cluster,
     nowMs: observation.nowMs,
@@ -30,8 +31,8 @@ export function planRequests(
     rolloutRestarts: rolloutRestarts(observation),
     isPaused,
     isValid: problems.length === 0,
-    repairsNumbering: versionedDefaults(persisted?.defaultsVersion ?? FIRST_DEFAULTS_VERSION)
-      .repairsNumbering,
+    repairsNumbering: defaults.repairsNumbering,
+    verifiesWeekly: defaults.verifiesWeekly,
     tls,
     pending: automatic.pending,
     ddl,

@@ -4,8 +4,10 @@ import { matchesPrimary } from '@radondb/api/agent-protocol';
 import { storedStatus } from '../facts/stored-status.ts';
 import type { Observation } from '../observation.ts';
 
+/** Generated values do not count: they follow from the other columns, which are equal. */
 export function differingMembers(status: Pick<MysqlClusterStatus, 'verify'> = {}): string[] {
-  return [...new Set(status.verify?.differences.map(({ member }) => member))];
+  const differences = status.verify?.differences.filter((it) => !it.generatedOnly);
+  return [...new Set(differences?.map(({ member }) => member))];
 }
 
 /**

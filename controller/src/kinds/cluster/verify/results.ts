@@ -17,16 +17,20 @@ export function withRun(
   const isComplete = run.only === undefined && run.members.every((it) => it.comparison);
   const comparedAt = isOfMembers && isComplete ? updatedAt : before?.comparedAt;
   const found = run.members.flatMap(({ member, comparison }) =>
-    (comparison?.differences ?? []).map(({ name: object, detail }) => ({
+    (comparison?.differences ?? []).map(({ name: object, detail, generatedOnly }) => ({
       member,
       source,
       object,
       detail,
+      ...(generatedOnly && { generatedOnly }),
       foundAt: updatedAt,
     })),
   );
   const kept = (before?.differences ?? []).filter((it) => !wasCompared(it, run, source));
-  const all = [...found, ...kept];
+  // A difference in generated values must not push another one off the list.
+  const all = [...found, ...kept].sort(
+    (a, b) => Number(a.generatedOnly ?? 0) - Number(b.generatedOnly ?? 0),
+  );
   const differences = [...new Set(all.map(({ member }) => member))]
     .sort()
     .flatMap((name) => all.filter(({ member }) => member === name).slice(0, MAX_PER_MEMBER));

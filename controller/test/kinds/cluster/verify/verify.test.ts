@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CLUSTER_CONFIG_FILE } from '@radondb/api';
+import { CONFIG_MAPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { differingMembers } from '../../../../src/kinds/cluster/verify/differing.ts';
 import { aRunningCluster, ask, condition, operations } from '../support/a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from '../support/passing-time.ts';
 
@@ -288,3 +291,47 @@ async function afterRestart(result) {
   }
   return states;
 }
+
+test('a difference only in generated columns is reported, and blocks no restart', async () => {
+  const result = differing('shop.t');
+  result.differences[0].generatedOnly = true;
+  assert.deepEqual(await afterRestart(result), ['False RowsDiffer', 'Done', 'Done']);
+});
+
+test('differences in generated columns do not push another one off the list', async () => {
+  const { world, finish } = await comparing();
+  await finish({ 'demo-1': differing('shop.t'), 'demo-2': EQUAL }, ['shop.t']);
+  const names = Array.from({ length: 20 }, (_, at) => `shop.g${at}`);
+  const differences = names.map((it) => ({ ...differing(it).differences[0], generatedOnly: true }));
+  await finish({ 'demo-1': { ...differing(''), differences }, 'demo-2': EQUAL }, names);
+  assert.deepEqual(differingMembers(statusOf(world)), ['demo-1']);
+});
+
+test('a new cluster of several members compares weekly, from its second week on', async () => {
+  const delayed = { replicas: 1, readers: { replicas: 1, delay: '1h' } };
+  const weekly = ['23', '30'].map((day) => `schedule/2027-01-${day}T03:40:00Z`);
+  for (const [spec, version, expected] of [
+    [{}, 8, weekly],
+    [{ verify: { enabled: false } }, 8, []],
+    [{ verify: { enabled: false, schedule: '@hourly' } }, 8, []],
+    [{ replicas: 1 }, 8, []],
+    [delayed, 8, []],
+    [{}, 7, []],
+    [{ verify: {} }, 7, weekly],
+  ]) {
+    const { world, agents, finish } = await comparing(spec);
+    const config = JSON.parse(world.get(CONFIG_MAPS, 'demo-config').data[CLUSTER_CONFIG_FILE]);
+    const data = { [CLUSTER_CONFIG_FILE]: JSON.stringify({ ...config, defaultsVersion: version }) };
+    world.edit(CONFIG_MAPS, 'demo-config', { data });
+    world.edit(MYSQL_CLUSTERS, 'demo', { metadata: { creationTimestamp: '2027-01-16T02:40:00Z' } });
+    // Other defaults restart the members.
+    await pass(world, 20);
+    for (const day of [16, 17, 20, 23, 30]) {
+      world.nowMs = Date.parse(`2027-01-${day}T03:45:00Z`);
+      await pass(world, 2);
+      if (agents.get(world.primary).running) await finish({ 'demo-1': EQUAL, 'demo-2': EQUAL });
+    }
+    const started = operations(world).map(({ id }) => id);
+    assert.deepEqual(started.sort(), expected, JSON.stringify([spec, version]));
+  }
+});
