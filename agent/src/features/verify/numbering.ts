@@ -19,8 +19,14 @@ export class Numbering {
     return this.#found;
   }
 
-  add(table: string): void {
-    this.#uncompared.add(table);
+  /**
+   * A difference that is older than the first new column has another cause. The replicas may then
+   * have the right rows, so the tables are not reported for a rebuild.
+   * @param differing the members whose rows are already known to differ
+   */
+  add(tables: readonly string[], differing: readonly string[]): void {
+    if (differing.length > 0 && this.#found === undefined) return;
+    for (const table of tables) this.#uncompared.add(table);
   }
 
   /** Only the first result for a table counts. A later difference has another cause. */

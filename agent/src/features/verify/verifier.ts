@@ -26,7 +26,7 @@ import { Numbering } from './numbering.ts';
 import type { VerifyInput, VerifyProgress } from './verify.worker.ts';
 
 export interface VerifierParts {
-  readonly config: Pick<AgentConfig, 'member' | 'peers' | 'tls'>;
+  readonly config: Pick<AgentConfig, 'election' | 'member' | 'peers' | 'tls'>;
   readonly credentials: AgentCredentials;
   readonly view: Pick<MemberView, 'cluster'>;
   readonly link: Pick<Link, 'withReader'>;
@@ -100,7 +100,7 @@ export class Verifier {
   /** @param epoch in which this member, as the primary, gave them an AUTO_INCREMENT column */
   noteNumbered(tables: readonly Named[], epoch: number): void {
     if (this.#numbering.epoch !== epoch) this.#numbering = new Numbering(epoch);
-    for (const table of tables) this.#numbering.add(nameOf(table));
+    this.#numbering.add(tables.map(nameOf), this.#parts.config.election?.differing ?? []);
   }
 
   /** The controller removes a dropped table from the cluster's status. */

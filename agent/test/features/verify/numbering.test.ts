@@ -10,7 +10,7 @@ const EQUAL = { comparison: { differences: [], skipped: [] } };
 /** What is reported after these comparisons, if the primary has numbered a.t and a.u. */
 function after(...runs) {
   const numbering = new Numbering(4);
-  for (const table of ['a.t', 'a.u']) numbering.add(table);
+  numbering.add(['a.t', 'a.u'], []);
   for (const [index, [only, ...members]] of runs.entries())
     numbering.noteRun({ only, members, finishedAtMs: index });
   return numbering.found;
@@ -31,4 +31,23 @@ test('only the first complete result for a table counts', () => {
   assert.equal(after([['a.t'], EQUAL], again), undefined);
   assert.equal(after(again, again).foundAtMs, 0);
   assert.equal(after([['a.t'], EQUAL, { error: 'It is behind' }], again).foundAtMs, 1);
+});
+
+test('a new column is not repaired in a cluster whose rows were already known to differ', () => {
+  const differences = [{ name: 'shop.tag', problem: 'rows' }];
+  const run = { finishedAtMs: 1, members: [{ comparison: { differences, skipped: [] } }] };
+  const foundAfter = (members) => {
+    const numbering = new Numbering(1);
+    numbering.add(['shop.tag'], members);
+    numbering.noteRun(run);
+    return numbering;
+  };
+  assert.equal(foundAfter(['demo-1']).found, undefined);
+  const numbering = foundAfter([]);
+  assert.deepEqual(numbering.found.tables, ['shop.tag']);
+  // The first table explains the members that differ when a script adds a key to a second table.
+  numbering.add(['shop.item'], ['demo-1']);
+  differences.push({ name: 'shop.item', problem: 'rows' });
+  numbering.noteRun(run);
+  assert.deepEqual(numbering.found.tables, ['shop.tag', 'shop.item']);
 });
