@@ -20,7 +20,7 @@ import { createMysqlClusterReconcile } from './cluster/reconcile.ts';
 import { reportIncompleteArchives } from './cluster/status/archive-events.ts';
 import type { Kind } from './kind.ts';
 import { copyingClusterKeys, prepareSecondStore } from './second-store/reconcile.ts';
-import { backupsOf, changedBeyondProgress, clusterKeyOf } from './stored-backups.ts';
+import { backupEvents, backupsOf, clusterKeyOf } from './stored-backups.ts';
 
 const CHILDREN: readonly Resource[] = [
   resources.STATEFUL_SETS,
@@ -60,12 +60,7 @@ export const mysqlClusterKind: Kind = {
     ...CHILDREN.map((child) =>
       keysFrom({ source: caches.of(child), keysOf: clusterKeys, isDependent: true }),
     ),
-    keysFrom({
-      source: caches.of(resources.BACKUPS),
-      keysOf: (object) => [clusterKeyOf(object)],
-      isRelevant: changedBeyondProgress,
-      isDependent: true,
-    }),
+    backupEvents(caches.of(resources.BACKUPS), (key) => [key]),
   ],
   reconciler: (context, caches) => {
     reportIncompleteArchives(caches.of(resources.PODS), context);

@@ -10,7 +10,15 @@ import {
   isNotAdopted,
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1';
-import { changedBeyondStatus, type KubeObject, keyOf, type Store } from '@radondb/kube';
+import {
+  changedBeyondStatus,
+  type KeySource,
+  type KubeObject,
+  keyOf,
+  keysFrom,
+  type Source,
+  type Store,
+} from '@radondb/kube';
 import { lacksStatus, ORIGIN_ANNOTATION } from './returned.ts';
 
 /** The API server has checked the schema, which is all that a Backup needs to be valid. */
@@ -23,25 +31,68 @@ export interface Place {
 }
 
 /** The index of the Backup and BackupSchedule caches. */
-export const BY_CLUSTER = { cluster: (object: KubeObject) => [clusterKeyOf(object)] };
+export const BY_CLUSTER = {
+  cluster(object: KubeObject): readonly string[] {
+    const [key, activity] = [clusterKeyOf(object), activityOf(object)];
+    return activity === null ? [key] : [key, `${key} ${activity}`];
+  },
+};
+
+/** A Backup that is `adopting` waits for a Job, which may be that of a `working` Backup. */
+export function activityOf(object: KubeObject): 'working' | 'adopting' | null {
+  const backup = object as StoredBackup;
+  if (backup.status?.job !== undefined) return 'working';
+  if (taskOf(backup) !== 'find') return null;
+  return backup.status?.retry === undefined ? 'adopting' : 'working';
+}
+
+/** The key of the Backup that may start a Job to adopt its data now. */
+export function nextToAdopt(store: Store<KubeObject>, clusterKey: string): string | undefined {
+  if (store.byIndex('cluster', `${clusterKey} working`).length > 0) return undefined;
+  const waiting = store.byIndex('cluster', `${clusterKey} adopting`);
+  return waiting.map(({ metadata }) => keyOf(metadata)).toSorted()[0];
+}
+
+/** Ignores the Backups that the Job of another one adopts, because a reconcile reads them all. */
+export function backupEvents(
+  source: Source<KubeObject>,
+  keysOfCluster: (clusterKey: string) => readonly string[],
+): KeySource {
+  return keysFrom({
+    source,
+    keysOf: (it) =>
+      counts(it as StoredBackup) && activityOf(it) !== 'adopting'
+        ? keysOfCluster(clusterKeyOf(it))
+        : [],
+    isRelevant: (now, old) => activityOf(old) !== 'adopting' && changedBeyondProgress(now, old),
+    isDependent: true,
+  });
+}
 
 export function clusterKeyOf({ metadata, spec }: KubeObject): string {
   return keyOf({ ...metadata, name: String(recordOf(recordOf(spec)['clusterRef'])['name']) });
 }
 
-/** Progress changes every second and triggers nothing. */
+/** Progress changes every second and triggers nothing. Neither do the recorded pod settings. */
 export function changedBeyondProgress(now: KubeObject, old: KubeObject): boolean {
-  const rest = ({ status }: KubeObject) => ({ ...recordOf(status), progress: null });
+  const rest = ({ status }: KubeObject) => ({ ...recordOf(status), progress: null, pod: null });
   return changedBeyondStatus(now, old) || !isDeepStrictEqual(rest(now), rest(old));
 }
 
-/** Oldest first. A Backup that was created again counts only once it has adopted its data. */
 export function backupsOf(store: Store<KubeObject>, clusterKey: string): readonly StoredBackup[] {
+  return oldestFirst(store.byIndex('cluster', clusterKey));
+}
+
+export function oldestFirst(objects: readonly KubeObject[]): readonly StoredBackup[] {
   const order = (it: StoredBackup): string => `${backupTimeOf(it)} ${it.metadata.name}`;
-  const counts = (it: StoredBackup): boolean =>
-    lacksStatus(it) ? !it.metadata.annotations?.[ORIGIN_ANNOTATION] : !isNotAdopted(it);
-  const all = store.byIndex('cluster', clusterKey) as readonly StoredBackup[];
-  return all.filter(counts).toSorted((a, b) => (order(a) < order(b) ? -1 : 1));
+  return (objects as readonly StoredBackup[])
+    .filter(counts)
+    .toSorted((a, b) => (order(a) < order(b) ? -1 : 1));
+}
+
+/** A Backup that was created again counts only once it may adopt its data. */
+function counts(it: StoredBackup): boolean {
+  return lacksStatus(it) ? !it.metadata.annotations?.[ORIGIN_ANNOTATION] : !isNotAdopted(it);
 }
 
 /** Whether it is stored, has not failed its verification, and is not being deleted. */

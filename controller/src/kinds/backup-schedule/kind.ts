@@ -5,7 +5,7 @@ import { BACKUP_EVENT_REASONS } from '../backup/reasons.ts';
 import { type BackupDeps, writeStatus } from '../backup/reconcile.ts';
 import { readSourceCluster } from '../backup/source-cluster.ts';
 import type { Kind } from '../kind.ts';
-import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../stored-backups.ts';
+import { BY_CLUSTER, backupEvents, backupsOf, clusterKeyOf } from '../stored-backups.ts';
 import { planSchedule } from './plan.ts';
 
 /** Timers do not follow the wall clock when it is set or the machine sleeps. */
@@ -26,12 +26,7 @@ export const backupScheduleKind: Kind = {
         keysOf: ({ metadata }) => [keyOf(metadata)],
         isRelevant: changedBeyondStatus,
       }),
-      keysFrom({
-        source: caches.of(BACKUPS),
-        keysOf: (backup) => keysOfCluster(clusterKeyOf(backup)),
-        isRelevant: changedBeyondProgress,
-        isDependent: true,
-      }),
+      backupEvents(caches.of(BACKUPS), keysOfCluster),
       keysFrom({
         source: caches.of(MYSQL_CLUSTERS),
         keysOf: ({ metadata }) => keysOfCluster(keyOf(metadata)),

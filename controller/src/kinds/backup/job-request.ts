@@ -1,8 +1,9 @@
 /** Builds the request that the Job of a Backup executes. Pure. */
 import { readQuantity } from '@radondb/api';
-import type { JobTask } from '@radondb/api/backup';
+import { FOUND_TOGETHER, type JobTask } from '@radondb/api/backup';
 import type { BackupTask } from '@radondb/api/v1';
-import { isSnapshot, type StoredBackup } from '../stored-backups.ts';
+import { isSnapshot } from '../stored-backups.ts';
+import { adoptedAlong } from './adopted-along.ts';
 import { housekeepingOf, keeperOfObject } from './housekeeping.ts';
 import type { JobInput } from './job.ts';
 import { isSearching } from './moved.ts';
@@ -24,12 +25,17 @@ export function jobRequest(seen: BackupObservation, task: BackupTask): JobInput[
   return { store, timeline, task: jobTask };
 }
 
-function findTask(backup: StoredBackup): JobTask {
+function findTask(seen: BackupObservation): JobTask {
+  const { backup } = seen;
+  const others = isSearching(backup.status ?? {})
+    ? []
+    : adoptedAlong(seen).slice(0, FOUND_TOGETHER);
   const id = backup.status?.id ?? readOrigin(backup)?.result.id;
   return {
     kind: 'find',
     uid: backup.status?.adopted?.uid ?? backup.metadata.uid,
     ...(id && { id }),
+    ...(others.length > 0 && { others: others.map(({ wanted }) => wanted) }),
   };
 }
 
@@ -40,7 +46,7 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
     const timelineEnded = cluster === null || inCurrentTimeline(cluster, [backup]).length === 0;
     return { kind: task, id, timelineEnded };
   }
-  if (task === 'find') return cluster && findTask(backup);
+  if (task === 'find') return cluster && findTask(seen);
   const forProof = proofTurn(seen) !== 'none' && { forProof: true };
   if (task === 'verify')
     return cluster && { kind: task, id, ...(isSnapshot(backup) ? { isSnapshot: true } : forProof) };

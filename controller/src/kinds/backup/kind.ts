@@ -18,10 +18,18 @@ import {
   STATEFUL_SETS,
 } from '@radondb/kube/resources';
 import type { Kind } from '../kind.ts';
-import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../stored-backups.ts';
+import {
+  activityOf,
+  BY_CLUSTER,
+  backupsOf,
+  changedBeyondProgress,
+  clusterKeyOf,
+  nextToAdopt,
+  type StoredBackup,
+} from '../stored-backups.ts';
 import { keeperOfObject } from './housekeeping.ts';
 import { fetchProgress } from './job-run.ts';
-import { PROVEN_BACKUPS } from './proof.ts';
+import { newestKeys } from './other-backups.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { createBackupReconcile } from './reconcile.ts';
 
@@ -34,15 +42,11 @@ export const backupKind: Kind = {
   triggers: (caches) => {
     // The newest stored Backup records a changed spec or policy in the store. Those before it
     // may have to start a proof.
-    const newestOf = (cluster: string): readonly string[] =>
-      backupsOf(caches.of(BACKUPS).store, cluster)
-        .filter(({ status }) => status?.id !== undefined && status.snapshot === undefined)
-        .slice(-PROVEN_BACKUPS)
-        .map(({ metadata }) => keyOf(metadata));
+    const { store } = caches.of(BACKUPS);
     const housekeeping = (resource: Resource, clusterOf: (object: KubeObject) => string) =>
       keysFrom({
         source: caches.of(resource),
-        keysOf: (object) => newestOf(clusterOf(object)),
+        keysOf: (object) => newestKeys(backupsOf(store, clusterOf(object))),
         isRelevant: changedBeyondStatus,
         isDependent: true,
       });
@@ -52,19 +56,26 @@ export const backupKind: Kind = {
         keysOf: ({ metadata }) => [keyOf(metadata)],
         isRelevant: changedBeyondProgress,
       }),
+      keysFrom({
+        source: caches.of(BACKUPS),
+        keysOf: (it) =>
+          activityOf(it) === 'working' ? [nextToAdopt(store, clusterKeyOf(it)) ?? []].flat() : [],
+        isDependent: true,
+      }),
       ...[JOBS, PERSISTENT_VOLUME_CLAIMS].map((child) =>
         keysFrom({ source: caches.of(child), keysOf: ownerKeys, isDependent: true }),
       ),
       housekeeping(BACKUPS, (it) =>
-        keeperOfObject(it) === KEEPERS.pinned ? clusterKeyOf(it) : '',
+        keeperOfObject(it) === KEEPERS.pinned && (it as StoredBackup).status?.id
+          ? clusterKeyOf(it)
+          : '',
       ),
       housekeeping(BACKUP_SCHEDULES, clusterKeyOf),
       housekeeping(MYSQL_CLUSTERS, ({ metadata }) => keyOf(metadata)),
       // Each Backup may have to look for its files in another store.
       keysFrom({
         source: caches.of(MYSQL_CLUSTERS),
-        keysOf: ({ metadata }) =>
-          backupsOf(caches.of(BACKUPS).store, keyOf(metadata)).map((it) => keyOf(it.metadata)),
+        keysOf: ({ metadata }) => backupsOf(store, keyOf(metadata)).map((it) => keyOf(it.metadata)),
         isRelevant: (now, old) => storeStateOf(now) !== storeStateOf(old),
         isDependent: true,
       }),

@@ -6,7 +6,7 @@ import type { SourceCluster } from './source-cluster.ts';
 export interface BackupObservation {
   readonly nowMs: number;
   readonly backup: StoredBackup;
-  /** All Backups of the cluster, oldest first. */
+  /** The Backups of the cluster, oldest first: all of them, unless this Backup is idle. */
   readonly backups: readonly StoredBackup[];
   readonly schedules: readonly KubeObject[];
   readonly cluster: SourceCluster | null;

@@ -4,9 +4,11 @@ import { statefulSetName } from '@radondb/api';
 import { BACKUP_FINALIZER } from '@radondb/api/v1';
 import {
   isAlreadyExists,
+  isConflict,
   isNotFound,
   type KubeObject,
   type KubeWriter,
+  keyOf,
   nameOfKey,
   type Reconcile,
   type Resource,
@@ -20,12 +22,20 @@ import { ZONE_LABEL } from '../cluster/roles/observe-zones.ts';
 import { agentImageFor } from '../cluster/rollout/agent-image.ts';
 import type { KindContext } from '../kind.ts';
 import { ORIGIN_ANNOTATION } from '../returned.ts';
-import { backupsOf, clusterKeyOf, isSnapshot, type StoredBackup } from '../stored-backups.ts';
+import {
+  activityOf,
+  clusterKeyOf,
+  isSnapshot,
+  nextToAdopt,
+  type StoredBackup,
+} from '../stored-backups.ts';
+import { adoptionsOf } from './adopted-along.ts';
 import { planAdoption } from './adoption.ts';
 import { maintainClaim, usesVolume } from './claim.ts';
 import { backupJob, jobNameOf } from './job.ts';
 import { type fetchProgress, type JobRun, jobRunOf } from './job-run.ts';
 import type { BackupObservation } from './observation.ts';
+import { withOthers } from './other-backups.ts';
 import { isFailure } from './outcome.ts';
 import { planBackup } from './plan.ts';
 import { hasFailed } from './proof-status.ts';
@@ -36,6 +46,8 @@ import { withSizeCorrected } from './volume-size.ts';
 
 export const FIELD_MANAGER = 'radondb-controller';
 const POLL_MS = 1_000;
+/** The end of a Job wakes the next Backup that waits for its adoption. */
+const QUEUED_MS = 60_000;
 /** Limits polling to about ten Jobs a second, however many are running. */
 const MS_PER_JOB = 100;
 
@@ -52,12 +64,13 @@ export function createBackupReconcile(deps: BackupDeps): Reconcile {
     const backup = deps.read(BACKUPS, nameOfKey(key)) as StoredBackup | undefined;
     if (backup === undefined) return { outcome: 'gone' };
     await deleteEndedJobs(deps, backup, signal);
-    const observed = await observe(deps, backup, signal);
     const write = { signal, fieldManager: FIELD_MANAGER };
+    const observed = await observe(deps, backup, signal);
     const adoption = planAdoption(observed);
     const { plan, claimName } = adoption
       ? { plan: adoption }
       : await prepare(deps, observed, write);
+    if (plan === null) return { outcome: 'waiting for its adoption', requeueAfterMs: QUEUED_MS };
     const patchMetadata = async (metadata: object): Promise<void> => {
       const { uid, resourceVersion } = backup.metadata;
       const patch = { type: 'merge', value: { metadata } } as const;
@@ -110,12 +123,24 @@ function finalizersOf({ metadata }: StoredBackup, withOurs: boolean): readonly s
   return withOurs ? [...others, BACKUP_FINALIZER] : others;
 }
 
-/** Maintains the claim and the snapshot, and plans the next step. */
+/** Maintains the claim and the snapshot, and plans the next step. No plan means to wait. */
 async function prepare(
   deps: BackupDeps,
-  observed: BackupObservation,
+  alone: BackupObservation,
   write: { readonly signal: AbortSignal; readonly fieldManager: string },
 ) {
+  const { backup } = alone;
+  const isAdopting = activityOf(backup) === 'adopting';
+  if (isAdopting && nextToAdopt(deps.backups, clusterKeyOf(backup)) !== keyOf(backup.metadata)) {
+    const plan = planBackup(alone);
+    return { plan: plan.do === 'set-finalizer' ? plan : null, claimName: undefined };
+  }
+  const observed = withOthers(deps.backups, alone);
+  // This comes first, because the Job is deleted once its own Backup has recorded the result.
+  for (const [other, status] of adoptionsOf(observed))
+    await writeStatus(deps.client, BACKUPS, other, status, write.signal).catch(
+      unless((error) => isConflict(error) || isNotFound(error)),
+    );
   const sized = withSizeCorrected(observed, claimInUse(deps, observed));
   const shared = await maintainSharedClaim(deps, sized, write);
   const seen = shared ?? (await maintainClaim(deps, sized, write));
@@ -134,7 +159,7 @@ async function observe(
     run: await observeJob(deps, backup, signal),
     nowMs: deps.now(),
     backup,
-    backups: backupsOf(deps.backups, clusterKey),
+    backups: [backup],
     schedules: deps.schedules.byIndex('cluster', clusterKey),
     cluster: readSourceCluster(deps.read, clusterKey),
     home: namespace && homeOf(namespace, deps.operator),

@@ -50,6 +50,8 @@ export const COPY_EVERY_MS = 3 * 60_000;
 
 /** The IDs of this many deleted backups fit in a termination message. The next Job continues. */
 export const MAX_DELETIONS = 50;
+/** The answers for this many other backups fit in the termination message of a `find` Job. */
+export const FOUND_TOGETHER = 70;
 
 const housekeepingSchema = Type.Object({
   /** Without it, nothing is deleted. */
@@ -95,7 +97,15 @@ const taskSchema = Type.Union([
   /** Compares this backup with a restore of the previous one and the archive. */
   Type.Object({ kind: Type.Literal('prove'), id: backupIdSchema }),
   /** Reports the backup whose owner has this UID. `id` is its ID, if that is known. */
-  Type.Object({ kind: Type.Literal('find'), uid: text, id: Type.Optional(text) }),
+  Type.Object({
+    kind: Type.Literal('find'),
+    uid: text,
+    id: Type.Optional(text),
+    /** More backups of the timeline, which other objects wait to adopt. */
+    others: Type.Optional(
+      Type.Array(Type.Object({ key: text, uid: text, id: text, consistentAt: text })),
+    ),
+  }),
   Type.Object({ kind: Type.Literal('retain'), ...housekeepingSchema.properties }),
   Type.Object({
     kind: Type.Literal('delete'),
@@ -169,6 +179,8 @@ const resultSchema = Type.Object({
       encrypted: flag,
     }),
   ),
+  /** By key: `storedBytes` and `encrypted`, or null if it is lost. Any other case has no entry. */
+  others: Type.Optional(Type.Record(text, Type.Union([Type.Tuple([count, flag]), Type.Null()]))),
   /** A verification that ran to a verdict does not fail the Job, whatever the verdict is. */
   verification: Type.Optional(
     Type.Object({

@@ -51,6 +51,12 @@ export interface Catalog {
 /** For a caller that lists repeatedly: the backups by the listings of their folders. */
 export type BackupCache = Map<string, StoredBackup>;
 
+interface ListCall extends StoreCall {
+  readonly cache?: BackupCache | undefined;
+  /** The IDs to read, if not all. */
+  readonly only?: readonly string[] | undefined;
+}
+
 type Files = ReadonlyMap<string, { readonly bytes: number; readonly modifiedMs: number }>;
 
 /** Every timeline that a cluster of this namespace and name has in the store. */
@@ -66,7 +72,7 @@ export async function listTimelines(
 export async function listBackups(
   store: Store,
   timeline: Timeline,
-  { signal, cache }: StoreCall & { readonly cache?: BackupCache | undefined } = {},
+  { signal, cache, only }: ListCall = {},
 ): Promise<Catalog> {
   const call = { signal };
   // Manifests are read again in turn, because a listing does not show a cold storage class.
@@ -77,6 +83,7 @@ export async function listBackups(
   const folders = (await listFolders(store, timeline, backupsFolder(timeline), call)).entries();
   const readRest = async (): Promise<void> => {
     for (const [id, files] of folders) {
+      if (only?.includes(id) === false) continue;
       try {
         const listing = JSON.stringify([...files]);
         const backup =

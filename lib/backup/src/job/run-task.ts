@@ -105,7 +105,7 @@ async function reportFound(
   task: Extract<JobTask, { kind: 'find' }>,
   result: JobResult,
 ): Promise<void> {
-  const { manifest, failure } = await findBackup(job, task);
+  const { manifest, failure } = await findBackup(job, task, result);
   result.backup = summaryOf(manifest);
   if (failure !== null)
     result.verification = { outcome: 'Failed', message: failure, at: new Date().toISOString() };
