@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { access, mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { getPriority } from 'node:os';
+import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { isEmptyGtids, parseGtidSet } from '@radondb/api';
 import { MYSQLD_NICENESS, MysqldStartError } from '@radondb/mysql/server';
@@ -22,7 +23,6 @@ import {
   openMysqldSandbox,
 } from '../support/mysql/mysqld-sandbox.ts';
 import { adminOf, answerOf } from '../support/mysql/statement.ts';
-import path from 'node:path';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

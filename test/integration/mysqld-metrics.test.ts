@@ -5,9 +5,10 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { EXPORTER_COLLECTORS } from '@radondb/api/v1';
+import pino from 'pino';
 import {
-  exporterAccount,
   type ExporterAccount,
+  exporterAccount,
   writeExporterOptions,
 } from '../../agent/src/config/exporter-account.ts';
 import { MysqldServerAdapter } from '../../agent/src/ha/mysqld/mysqld-server.ts';
@@ -27,7 +28,6 @@ import {
   openMysqldSandbox,
   type SandboxMember,
 } from '../support/mysql/mysqld-sandbox.ts';
-import pino from 'pino';
 
 /** Set it to try another version than Debian's. */
 const EXPORTER = process.env['RADONDB_MYSQLD_EXPORTER'] ?? 'prometheus-mysqld-exporter';

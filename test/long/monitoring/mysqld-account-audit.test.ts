@@ -11,9 +11,9 @@ import { readQueryLogs } from '../../../agent/src/features/logs/query-logs.ts';
 import { capQueryLogs, rotateQueryLogs } from '../../../agent/src/features/logs/rotate-logs.ts';
 import { shipQueryLogs } from '../../../agent/src/features/logs/ship-logs.ts';
 import { standardOutput } from '../../../agent/src/standard-output.ts';
+import mysql from '../../support/mysql/mysql2.ts';
 import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 import { waiting } from '../../support/wait.ts';
-import mysql from '../../support/mysql/mysql2.ts';
 
 const ALICE = 'alice~1';
 const PERSON = 'oidc:alice@example.com\n"';

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { promisify } from 'node:util';
 import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/binaries';
 import type { Logger } from '@radondb/runtime';
@@ -17,9 +18,8 @@ import type { ControlledMysqld, ReplicationSource } from '../../../agent/src/ha/
 import { START_HOOKS as hooks } from '../../../agent/src/running-features.ts';
 import { freePorts } from '../machine/ports.ts';
 import { waiting } from '../wait.ts';
-import { dataTemplate, templateSecret } from './mysqld-template.ts';
-import path from 'node:path';
 import mysql, { type Connection } from './mysql2.ts';
+import { dataTemplate, templateSecret } from './mysqld-template.ts';
 
 const run = promisify(execFile);
 

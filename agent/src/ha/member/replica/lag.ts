@@ -29,14 +29,19 @@ export function updateLag(context: MemberContext): void {
   if (seen !== null) otherSite.measureLag(seen.executed);
   const recordCurrentAt = (atMs: number): void =>
     replicaState.recordLag(Math.max(atMs, replicaState.upToDateAtMs ?? -Infinity), []);
-  if (servingEpoch(context) !== null || isLead(context)) return recordCurrentAt(nowMs);
+  if (servingEpoch(context) !== null || isLead(context)) {
+    recordCurrentAt(nowMs);
+    return;
+  }
 
   const latest = latestReport(context, nowMs);
   const primary = currentPrimaryTerm(context.cluster.state)?.primary;
   const reports = replicaState.primaryReports.filter((report) => report.primary === primary);
   // Without a report, as during a failover, only the server's lag is known.
-  if (latest === null && reports.length === 0 && replicates(context))
-    return recordCurrentAt(nowMs - (seen?.lagMs ?? 0));
+  if (latest === null && reports.length === 0 && replicates(context)) {
+    recordCurrentAt(nowMs - (seen?.lagMs ?? 0));
+    return;
+  }
 
   const lastApplied = reports.findLastIndex(
     ({ executed }) => seen !== null && containsGtids(seen.executed, executed),
