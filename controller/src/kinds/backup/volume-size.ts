@@ -10,7 +10,7 @@ import { BACKUP_REASONS } from './reasons.ts';
 import type { SourceCluster } from './source-cluster.ts';
 
 /** Some providers refuse smaller volumes. */
-const LEAST_BYTES = 20 * GIB;
+const MIN_BYTES = 20 * GIB;
 /** A proof restores an earlier backup, and a wrong estimate must not fail a Job every night. */
 const EARLIER_BACKUPS = 7;
 /** MySQL reports a full volume in many ways, and a Job can mistake them for damage. */
@@ -23,7 +23,7 @@ export function workVolumeSize({ backup, backups }: ProofObservation, { object }
   const recent = [...backups.slice(0, index).slice(-EARLIER_BACKUPS), backup];
   if (dataSize === undefined || recent.some(({ status }) => status?.needsFullVolume)) return full;
   const largest = Math.max(bytesOf(dataSize), ...recent.map(({ status }) => status?.bytes ?? 0));
-  const bytes = Math.max(LEAST_BYTES, roomFor(largest));
+  const bytes = Math.max(MIN_BYTES, roomFor(largest));
   return bytes < bytesOf(full) ? sizeText(bytes) : full;
 }
 

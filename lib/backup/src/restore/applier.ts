@@ -23,6 +23,8 @@ const IDLE_MS = 120_000;
 /** On a full disk, mysqld waits instead of failing. */
 const MIN_FREE_BYTES = 32 * 1024 ** 2;
 const ROW_CONFLICTS = [1032, 1062];
+/** ER_DISK_FULL, ER_RECORD_FILE_FULL and ER_TEMP_FILE_WRITE_FAILURE. */
+const NO_SPACE = [1021, 1114, 1878];
 
 const WORKERS = `SELECT w.LAST_ERROR_NUMBER AS errno, w.LAST_ERROR_MESSAGE AS message,
     w.APPLYING_TRANSACTION AS gtid, t.PROCESSLIST_STATE AS state,
@@ -188,6 +190,12 @@ function stoppedError(workers: readonly Row[], coordinatorError: string): Restor
   if (cause === undefined)
     return new RestoreError('ReplayFailed', `The replay stopped: ${coordinatorError}`);
   const { errno, gtid, message, seconds } = cause;
+  // The rollback has freed the space again. The archive is not at fault.
+  if (NO_SPACE.includes(Number(errno)))
+    return new RestoreError(
+      'VolumeTooSmall',
+      `The volume became full during the replay: ${message}`,
+    );
   const detail = String(message).replace(/^Worker \d+ failed executing [^;]*; /, '');
   const force = ROW_CONFLICTS.includes(Number(errno))
     ? ', or ignore row conflicts (--ignore-conflicts, or ignoreConflicts: true)'

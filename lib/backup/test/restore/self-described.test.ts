@@ -232,6 +232,16 @@ describe('the recoverable period', () => {
     await assert.rejects(applyRelayFile(server, file, options), { code: 'ReplayFailed', failure });
   });
 
+  it('does not end at a transaction for which the volume had no room', async (t) => {
+    const path = join(aFolder(t), 'relay');
+    writeFileSync(path, '');
+    const row = { executed: String(gtids('1-6')), Replica_SQL_Running: 'No', errno: 1114 };
+    const server = { dataFolder: aFolder(t), rows: async () => [row] };
+    const file = { path, gtids: gtids('7-9'), firstCommitUs: 7_000 };
+    const options = { signal: new AbortController().signal, onExecuted: () => {} };
+    await assert.rejects(applyRelayFile(server, file, options), { code: 'VolumeTooSmall' });
+  });
+
   it('ends before a transaction that could not be replayed, and a backup is requested', async (t) => {
     const { job, store, windows, plan, backUp } = await aStore(t);
     const gtid = String(gtids('8'));
