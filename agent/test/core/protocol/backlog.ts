@@ -19,7 +19,10 @@ export interface Backlog {
   readonly lateMs: number;
   /** How long each replica needs for the statement, and how long it expects to need. */
   readonly replicas: ReadonlyMap<Node, { readonly takesMs: number; readonly expectsMs: number }>;
+  /** A start of the former primary has died inside recovery, or its rewind has failed. */
   hasFailedAgain?: boolean;
+  /** A replica finished its backlog while it was being overtaken, and so was killed as a primary. */
+  wasOvertakenLate?: boolean;
 }
 
 export function drawBacklog(world: ProtocolWorld, primary: Node): Backlog {
@@ -65,17 +68,33 @@ export function backlogHealthOf(world: ProtocolWorld, node: Node): Partial<Membe
   };
 }
 
+/** Returns a function that records the further failures in `backlog`. Call it after each step. */
+export function watchRestarts(backlog: Backlog): () => void {
+  const { primary, replicas } = backlog;
+  const { generation, unfinishedStarts } = primary.mysql;
+  return () => {
+    const { mysql, memory, job } = primary;
+    const needsClone = memory.reseed !== null && !memory.mayRewind && job?.kind !== 'rewind';
+    const diedInRecovery = mysql.unfinishedStarts > unfinishedStarts;
+    backlog.hasFailedAgain ||= mysql.generation > generation + 1 || needsClone || diedInRecovery;
+    backlog.wasOvertakenLate ||= [...replicas.keys()].some((it) => !it.mysql.up);
+  };
+}
+
 /** Call it when the cluster has opened again. Returns the broken property, or null. */
 export function whyTooSlow(world: ProtocolWorld, backlog: Backlog): string | null {
   const { sinceMs, primary, startMs, lateMs, replicas } = backlog;
   const elections = world.truth.epoch - backlog.epoch;
-  // A start that dies inside recovery, or a rewind that ends in a clone, is another failure.
-  if (backlog.hasFailedAgain) return null;
-  if (elections > 2) return `slow candidates took turns in ${elections} elections`;
+  // A start that dies inside recovery costs an election, if that member had been elected.
+  if (elections > (backlog.hasFailedAgain ? 3 : 2))
+    return `slow candidates took turns in ${elections} elections`;
   const drainMs = Math.min(...[...replicas.values()].map(({ takesMs }) => takesMs));
   // The first election waits 5 s at most for a late answer, and the second waits for all of it.
-  const restartMs = lateMs < PATIENCE_MS ? startMs + Math.min(lateMs, 5_000) + lateMs : Infinity;
-  const limitMs = Math.min(drainMs + (lateMs > 0 ? drainMs / 2 : 0), restartMs) + ALLOWANCE_MS;
+  const canRestart = lateMs < PATIENCE_MS && !backlog.hasFailedAgain;
+  const restartMs = canRestart ? startMs + Math.min(lateMs, 5_000) + lateMs : Infinity;
+  // The winner may need the acknowledgements of the member that it has overtaken.
+  const allowanceMs = ALLOWANCE_MS + (backlog.wasOvertakenLate ? startMs : 0);
+  const limitMs = Math.min(drainMs + (lateMs > 0 ? drainMs / 2 : 0), restartMs) + allowanceMs;
   const outageMs = Math.round(world.now - sinceMs);
   return outageMs <= limitMs
     ? null

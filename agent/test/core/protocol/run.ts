@@ -10,7 +10,7 @@ import { act } from '../model/steps.ts';
 import { beginUpgrade, changesImage, restartsForSeries } from '../model/upgrade.ts';
 import { proceedsWithChange } from '../model/voters.ts';
 import { changesInAmbush } from './ambush.ts';
-import { type Backlog, drawBacklog, isInStatement, whyTooSlow } from './backlog.ts';
+import { type Backlog, drawBacklog, isInStatement, watchRestarts, whyTooSlow } from './backlog.ts';
 import { FAULTS, type Fault, type FaultName } from './faults.ts';
 import { type GrayFault, OBSERVE_MS, observes, RESUMES_WITHIN_MS, STALL_MS } from './gray.ts';
 import { leads, reports } from './leader.ts';
@@ -169,10 +169,9 @@ class Run {
   #injectBacklogs(): void {
     const world = this.#world;
     const backlog = this.#crashBehindBacklog();
-    const { mysql, memory } = backlog.primary;
-    const { generation } = mysql;
+    const observe = watchRestarts(backlog);
     this.#until(world.now + RECOVERY_MS, () => {
-      backlog.hasFailedAgain ||= mysql.generation > generation + 1 || memory.copy !== null;
+      observe();
       return world.truth.epoch > backlog.epoch && world.truth.phase === 'open';
     });
     const why = whyTooSlow(world, backlog);
