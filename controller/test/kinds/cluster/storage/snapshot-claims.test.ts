@@ -26,7 +26,13 @@ const DIFFERS = {
   differences: [{ member: 'demo-1', source: 'demo-0', object: 'a.t', detail: '', foundAt: LATER }],
 };
 const CLEARED = { ...DIFFERS, differences: [], clearedAt: LATER };
-const REBUILT = { operation: 'rebuild', member: 'demo-1', state: 'Done', finishedAt: LATER };
+const REBUILT = {
+  id: '1',
+  operation: 'rebuild',
+  member: 'demo-1',
+  state: 'Done',
+  finishedAt: LATER,
+};
 const withStatus = (status) => (world) => world.edit(MYSQL_CLUSTERS, 'demo', { status });
 
 function addSnapshot(world, status = {}) {
