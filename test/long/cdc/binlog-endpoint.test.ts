@@ -10,7 +10,7 @@ import { EMPTY_GTIDS, parseGtidSet, subtractGtids, unionGtids } from '@radondb/a
 import { openStore } from '@radondb/backup/store';
 import { BEFORE_DUMP, dumpRequest } from '@radondb/mysql/binlog';
 import { ByteConnection } from '@radondb/mysql/client';
-import { endConsumerDumps } from '../../../agent/src/features/change-data-capture/binlog-account.ts';
+import { endConsumerDumps } from '../../../agent/src/features/disk-space/end-consumer-dumps.ts';
 import { archiveGtids } from '../../../lib/backup/src/archiver/fill.ts';
 import { consume } from '../../support/binlog/binlog-consumer.ts';
 import { startEndpoint } from '../../support/binlog/sandbox-endpoint.ts';

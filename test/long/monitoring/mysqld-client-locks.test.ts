@@ -4,7 +4,7 @@ import path from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MysqlUnreachableError } from '@radondb/mysql/client';
-import { activityHandlers } from '../../../agent/src/features/sessions/handlers.ts';
+import { sessionHandlers } from '../../../agent/src/features/sessions/handlers.ts';
 import { findApplierBlockers } from '../../../agent/src/ha/mysqld/sql/applier-blockers.ts';
 import { activityOf } from '../../../cli/src/top/activity.ts';
 import { sampleOf } from '../../../cli/src/top/sample.ts';
@@ -229,9 +229,9 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
   });
 
   it('the agent shows a replicated ALTER that is blocked, and closes its blocker on request', async () => {
-    const agent = activityHandlers({ server: replica.server, config: {}, log: { warn() {} } }, [
-      'own',
-    ]);
+    const credentials = { agent: { user: 'own' }, replication: { user: 'replication' } };
+    const parts = { server: replica.server, config: {}, credentials, log: { warn() {} } };
+    const agent = sessionHandlers(parts);
     const holder = await holding(replica, ['BEGIN', 'TABLE shop.t']);
     // The time that is shown does not count from the start on the primary.
     await write('SET timestamp = UNIX_TIMESTAMP() - 3600', "ALTER TABLE shop.t COMMENT 'top'");
