@@ -35,7 +35,7 @@ export async function stageData(
   const { backup } = plan;
   const { folder, credentials, namespace, applicationUser, currentOwners, report } = options;
   const { gtids, lastCommitUs, warning, assumed, ...found } = await withHold(store, backup, () =>
-    withRestoredData(store, plan, options, async ({ session, ...replayed }) => {
+    withRestoredData(store, plan, options, async ({ session, others: _unused, ...replayed }) => {
       report({ phase: 'Finishing', bytesDone: 0, bytesTotal: 0 });
       // After the replay, which can bring old passwords back.
       await resetInternalAccounts(session, credentials);
