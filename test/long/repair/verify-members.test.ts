@@ -85,7 +85,7 @@ describe('the comparison of members', { skip }, () => {
   });
   after(() => Promise.all(Object.values(servers).map((it) => it.close())));
 
-  it('reads the source once for all replicas, and goes on with those that are equal', async (t) => {
+  it('reads the source once for all replicas, and keeps comparing the equal ones', async (t) => {
     assert.deepEqual(await counting('SELECT COUNT(*), SUM(CAST%', () => compare()), [6, 6, 6]);
     assert.deepEqual(await counting('SHOW CREATE TABLE%', () => compare()), [4, 4, 4]);
     await plant(t, 'a', 'large', 1);

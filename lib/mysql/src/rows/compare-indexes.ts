@@ -18,7 +18,7 @@ export type Replica = { readonly pair: ServerPair; readonly findings: Findings }
 
 export interface IndexOptions extends Pick<Probe, 'mode'> {
   readonly schemas?: SchemaSelection | undefined;
-  /** Marks differences in generated values, and goes on to compare the table's other columns. */
+  /** Marks differences in generated values, and then compares the table's other columns. */
   readonly separatesGenerated?: boolean | undefined;
 }
 
