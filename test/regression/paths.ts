@@ -216,6 +216,7 @@ async function restoreDatabase(database: string, scratch, live): Promise<string>
     const staged = await new Transfer(reader, session, {
       ...{ wanted: wantedOf({ database }), requireRoom: () => {}, hasConsumers: false },
       openLive: () => connectToPrimary(live.application),
+      confirm: async () => {},
       ...common,
     }).run();
     const outcome = await new Placement(session, staged, { ...common, save: async () => {} }).run();

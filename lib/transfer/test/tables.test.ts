@@ -7,9 +7,11 @@ import { scratchName } from '../../kube/src/clusters/scratch.ts';
 import { Catalog } from '../src/import/catalog.ts';
 import { zoneDependents } from '../src/import/time-zone.ts';
 import { describeUnchanged } from '../src/tables/describe.ts';
+import { describePause, subjectOf } from '../src/tables/pause.ts';
 import { planTables, requireFree, untouched } from '../src/tables/plan.ts';
 import { programOf, stagedTable } from '../src/tables/rewrite.ts';
 import { APART, STAGING } from '../src/tables/staging.ts';
+import { mergeTriggers } from '../src/tables/triggers.ts';
 import { inLowerCase, isCopy, wantedByDatabase, wantedOf } from '../src/tables/wanted.ts';
 
 const inShop = (name) => ({ schema: 'shop', name });
@@ -206,4 +208,73 @@ it('copies the tables of each database into one with the suffix', () => {
   assert.throws(() => wantedByDatabase({ table, suffix: '' }), /must not be empty/);
   assert.throws(() => wantedByDatabase({ table, suffix: 'x'.repeat(64) }), /not a valid name/);
   assert.throws(() => wantedByDatabase({ database: 'a', suffix: '_old' }), /requires --table/);
+});
+
+describe('the triggers of a restored table', () => {
+  const on = (table, name) => ({ ...definition('TRIGGER', name, ''), table });
+  const namesOf = (triggers, table) =>
+    triggers.filter((it) => it.table === table).map(({ name }) => name);
+
+  it('keep their order, and a later one precedes the restored one that it precedes now', () => {
+    const all = Array.from({ length: 12 }, (_, at) => on(`t${at % 3}`, `g${at}`));
+    const some = fc.shuffledSubarray(all);
+    fc.assert(
+      fc.property(some, some, (restored, current) => {
+        const expected = [...restored];
+        for (const [at, it] of current.entries()) {
+          if (restored.includes(it)) continue;
+          const next = current.slice(at).find((o) => o.table === it.table && restored.includes(o));
+          expected.splice(next ? expected.indexOf(next) : expected.length, 0, it);
+        }
+        const merged = mergeTriggers(restored, current);
+        for (const table of ['t0', 't1', 't2'])
+          assert.deepEqual(namesOf(merged.all, table), namesOf(expected, table));
+        assert.deepEqual(
+          merged.dropped,
+          restored.filter((it) => !current.includes(it)),
+        );
+      }),
+    );
+  });
+
+  it('are told apart by name as MySQL does', () => {
+    const [restored, current] = [
+      ['Café', 'и', 'か', 'o'],
+      ['CAFE', 'й', 'が', 'ø'],
+    ].map((names) => names.map((it) => on('t', it)));
+    assert.deepEqual(namesOf(mergeTriggers(restored, current).later, 't'), ['й', 'が', 'ø']);
+  });
+
+  it('are each looked at only a few times', () => {
+    let reads = 0;
+    const counted = (at) => ({
+      ...on(`t${at % 50}`, ''),
+      get name() {
+        reads += 1;
+        return `g${at}`;
+      },
+    });
+    const current = Array.from({ length: 300 }, (_, at) => counted(at));
+    assert.equal(mergeTriggers(current.slice(0, 150), current).all.length, 300);
+    assert.ok(reads < 3_000, `${reads} reads`);
+  });
+});
+
+describe('the pause of a swap', () => {
+  const none = { dropped: 0, created: 0 };
+  const work = { tables: 500, replaced: 500, triggers: none, crossingKeys: 0, trialMs: 0 };
+  const pause = (more) => describePause({ ...work, creationMs: 10_000, ...more });
+
+  it('is announced if it is long and blocks a table that exists', () => {
+    assert.match(pause()[0], /for about \d+ s, while MySQL moves 500 tables/);
+    assert.deepEqual(pause({ creationMs: 100 }), []);
+    assert.deepEqual(pause({ replaced: 0 }), []);
+    assert.equal(pause({ replaced: 0, crossingKeys: 1 }).length, 1);
+    const triggers = { dropped: 3_000, created: 3_000 };
+    assert.match(pause({ creationMs: 1, triggers, trialMs: 30_000 })[0], /about 30 s/);
+  });
+
+  it('is confirmed once, although each attempt has another estimate', () => {
+    assert.equal(subjectOf(pause()[0]), subjectOf(pause({ creationMs: 99_000 })[0]));
+  });
 });

@@ -305,6 +305,51 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
       }
     });
 
+    it(`locks the tables only for what cannot be done earlier or later, ${where}`, async () => {
+      await attach();
+      const table = (name, parent) =>
+        `CREATE TABLE ${name} (id INT AUTO_INCREMENT PRIMARY KEY, v INT, FOREIGN KEY (v) REFERENCES ${parent} (id))`;
+      await both(
+        'USE shop',
+        'CREATE TABLE top (id INT PRIMARY KEY)',
+        ...[table('t', 'top'), table('u', 't'), table('w', 'u'), table('outside', 'w')],
+      );
+      await live(
+        ...['t', 'u', 'w'].map((it) => `INSERT INTO shop.${it} (id) VALUES (10)`),
+        trigger('later', 'DO 1'),
+      );
+      let locked = null;
+      const isLocked = () => locked !== null && !locked.includes('UNLOCK TABLES');
+      const spy = (sql, session) => {
+        if (isLocked()) locked.push(sql);
+        if (!sql.startsWith('LOCK')) return sql;
+        // The last changes before the lock. The session sends its statements in order.
+        void session.run('INSERT INTO shop.u (id) VALUES (20)');
+        void session.run(trigger('last', 'DO 1'));
+        locked = [];
+        return sql;
+      };
+      const wanted = { table: ['shop.t', 'shop.u', 'shop.w'], overwrite: true };
+      await restore(wanted, { hasConsumers, spy });
+      const altered = locked.map((it) =>
+        /^ALTER TABLE \S+?(\w+)` (\w+)/.exec(it)?.slice(1).join(' '),
+      );
+      assert.deepEqual(altered.filter(Boolean), [
+        'u AUTO_INCREMENT',
+        'outside ALGORITHM',
+        'outside ALGORITHM',
+        't DROP',
+      ]);
+      assert.equal(locked.filter((it) => /^CREATE .*probe/.test(it)).length, 1);
+      const found = await live(
+        ...['t', 'u'].map((it) => `INSERT INTO shop.${it} () VALUES ()`),
+        `SELECT id FROM shop.t UNION ALL SELECT id FROM shop.u
+          UNION ALL SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = 'shop'
+          UNION ALL SELECT COUNT(*) FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = 'shop'`,
+      );
+      assert.equal(String(found), '11,21,2,4');
+    });
+
     it(`repairs the foreign keys after a swap that was cut off, ${where}`, async () => {
       await attach();
       await both(...PLAIN);
@@ -331,6 +376,13 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
       });
     });
   }
+
+  it('refuses definitions that its record cannot hold, before it locks a table', async (t) => {
+    await both(...PLAIN, trigger('large', `DO '${'x'.repeat(400_000)}'`));
+    await live('SET GLOBAL max_allowed_packet = 2097152');
+    t.after(() => live('SET GLOBAL max_allowed_packet = DEFAULT'));
+    await assert.rejects(restore(TABLE), /definitions .* need \d+ bytes. Raise/);
+  });
 
   it('stops on request while it copies and while it compares', async () => {
     await scratch('CREATE TABLE shop.t SELECT RANDOM_BYTES(999) AS v FROM mysql.time_zone_name');

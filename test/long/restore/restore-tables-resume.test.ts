@@ -55,7 +55,7 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
       }),
     );
   /** A process that is killed before the statement that `isCut` accepts. */
-  const run = async (isCut = (_sql) => false, marks: string[] = []) => {
+  const run = async (isCut = (_sql) => false, marks: string[] = [], delayOf = (_sql) => 0) => {
     const [sessions, death] = [[], new AbortController()];
     const open = async (server) => {
       death.signal.throwIfAborted();
@@ -65,7 +65,8 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
       session.run = (sql, ...rest) => {
         if (!death.signal.aborted && isCut(sql)) death.abort();
         if (death.signal.aborted) for (const it of sessions) it.close();
-        return send(sql, ...rest);
+        const delayMs = delayOf(sql);
+        return delayMs > 0 ? sleep(delayMs).then(() => send(sql, ...rest)) : send(sql, ...rest);
       };
       return session;
     };
@@ -211,6 +212,24 @@ describe('an interrupted table restore', { skip: 'reason' in found && found.reas
     );
     assert.equal((await run()).failure.message, 'Nothing was changed');
     await assertState('0,0');
+  });
+
+  it('asks once about a long pause, before it copies a row', async () => {
+    const slowly = (sql) => (sql.startsWith('CREATE TABLE `t`') ? 6_000 : 0);
+    for (const isYes of [false, true]) {
+      await record(TABLE, { asks: true });
+      const isAsking = (sql) => {
+        assert.doesNotMatch(sql, /^(LOCK|INSERT)/);
+        return sql.includes("'answer'");
+      };
+      assert.equal(await run(isAsking, [], slowly), null);
+      const { question } = (await withRecord((it) => it.read('state'))).state.value;
+      await withRecord((it) => it.write({ answer: { question, isYes } }));
+      const end = await run(undefined, [], slowly);
+      assert.equal(end.failure?.message, isYes ? undefined : 'Nothing was changed');
+      assert.equal((await said()).match(/block reads and writes .* for about \d+ s/g).length, 1);
+      await assertState(isYes ? '1,2' : '0,0');
+    }
   });
 
   it('does not take dropped staging tables for a rename', async () => {

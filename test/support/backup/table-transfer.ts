@@ -87,6 +87,7 @@ export async function openTransfer(
           const common = { signal: NEVER, openDefiner, ...options };
           const staged = await new Transfer(reader, spied(session), {
             ...{ wanted: wantedOf(wanted), requireRoom: () => {}, hasConsumers: false },
+            confirm: async () => {},
             openLive: () => connectToPrimary(target.login).then(spied),
             ...common,
           }).run();

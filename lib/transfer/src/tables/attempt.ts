@@ -7,6 +7,7 @@ import { describeOutcome, describeUnchanged, linesOf } from './describe.ts';
 import { describeKept } from './keep.ts';
 import { removeStaging } from './leftovers.ts';
 import { isInterruption, resetSession } from './live.ts';
+import { subjectOf } from './pause.ts';
 import { Placement, type Staged } from './placement.ts';
 import { type RestorePorts, type Route, scratchGone } from './ports.ts';
 import type { Change, End, Line, Request, State } from './record.ts';
@@ -204,10 +205,14 @@ export class Attempt {
     const cluster = await this.#readLive();
     using space = watchSpace(cluster, () => this.#readLive());
     const signal = anySignal(this.#signal, space.signal);
-    const transfer = new Transfer(scratch, live, {
+    const transfer: Transfer = new Transfer(scratch, live, {
       ...{ wanted, signal, dropsReplaced, isRestricted },
       hasConsumers: cluster.spec.binlog?.endpoint === true,
       requireRoom: (sizes) => (checksRoom ? requireRoom(cluster, sizes) : undefined),
+      confirm: async (warnings) => {
+        await this.#confirm(warnings);
+        this.progress = () => transfer.progress();
+      },
       openDefiner: () => this.#openDefiner(),
       openLive: () => this.#open(this.#route),
     });
@@ -232,7 +237,8 @@ export class Attempt {
   async #confirm(changes: readonly string[]): Promise<void> {
     const { lines, question: open } = this.#state;
     // An earlier attempt has had the known changes confirmed, unless its question is still open.
-    const added = changes.filter((it) => !lines.some(({ text }) => text === it));
+    const known = new Set(lines.map(({ text }) => subjectOf(text)));
+    const added = changes.filter((it) => !known.has(subjectOf(it)));
     const asks = this.#request.asks && (added.length > 0 || open !== undefined);
     const question = asks ? lines.length + added.length : undefined;
     await this.#save(linesOf('warning', added), { question });
@@ -244,7 +250,7 @@ export class Attempt {
       else if (value.isYes) return await this.#save([], { question: undefined });
       else throw new NotDoneError('Nothing was changed');
     }
-    throw new NotDoneError('The changed definitions were not confirmed within a day');
+    throw new NotDoneError('The restore was not confirmed within a day');
   }
 
   #placement(live: ByteConnection, staged: Staged, signal: AbortSignal): Placement {

@@ -3,7 +3,7 @@ import { quoteName } from '@radondb/mysql/sql';
 import { describeKept } from './keep.ts';
 import type { Outcome, Staged } from './placement.ts';
 import type { Line, Request } from './record.ts';
-import { textOf } from './triggers.ts';
+import { missingFrom, textOf } from './triggers.ts';
 import type { Wanted } from './wanted.ts';
 
 export function linesOf(kind: Line['kind'], texts: readonly string[]): Line[] {
@@ -37,13 +37,9 @@ export function describeUnchanged({ cluster }: Request, { toSchema }: Wanted): s
 export function describeDamage({ cluster }: Request, staged: Staged, isStored: boolean): string[] {
   const start = `The restore stopped while it changed ${cluster}. Each table is either as it was or fully restored, but triggers and other objects may be missing.`;
   if (isStored) return [`${start} Run the command again to finish it.`];
-  const later = staged.swap?.previous.filter(
-    ({ name }) => !staged.triggers.some((it) => it.name === name),
-  );
+  const later = missingFrom(staged.swap?.previous ?? [], staged.triggers);
   return [
     `${start} Run the command again with --overwrite.`,
-    ...(later ?? []).map(
-      (it) => `If this later trigger is missing, create it yourself: ${textOf(it)}`,
-    ),
+    ...later.map((it) => `If this later trigger is missing, create it yourself: ${textOf(it)}`),
   ];
 }

@@ -1,6 +1,6 @@
 /** Reads foreign keys, and writes the SQL that adds and checks them. */
 import type { ByteConnection } from '@radondb/mysql/client';
-import { type Named, quoteName } from '@radondb/mysql/sql';
+import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
 
 export interface ForeignKey {
   readonly name: string;
@@ -13,12 +13,17 @@ export interface ForeignKey {
   readonly actions: string;
 }
 
-export async function readForeignKeys(connection: ByteConnection): Promise<ForeignKey[]> {
+/** @param schemas those of the children, or else all */
+export async function readForeignKeys(
+  connection: ByteConnection,
+  schemas?: ReadonlySet<string>,
+): Promise<ForeignKey[]> {
+  const isChosen = schemas ? `CONSTRAINT_SCHEMA IN (${[...schemas].map(textLiteral)})` : 'TRUE';
   const keys = await connection.rows(
-    'SELECT CONSTRAINT_SCHEMA, CONSTRAINT_NAME, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME, DELETE_RULE, UPDATE_RULE FROM information_schema.REFERENTIAL_CONSTRAINTS',
+    `SELECT CONSTRAINT_SCHEMA, CONSTRAINT_NAME, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME, DELETE_RULE, UPDATE_RULE FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE ${isChosen}`,
   );
   const usage = await connection.rows(
-    'SELECT CONSTRAINT_SCHEMA, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL ORDER BY ORDINAL_POSITION',
+    `SELECT CONSTRAINT_SCHEMA, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME FROM information_schema.KEY_COLUMN_USAGE WHERE ${isChosen} AND REFERENCED_TABLE_NAME IS NOT NULL ORDER BY ORDINAL_POSITION`,
   );
   const columns = new Map<string, [string, string][]>();
   for (const [schema = '', name = '', own = '', other = ''] of usage) {

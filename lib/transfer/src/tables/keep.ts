@@ -7,7 +7,7 @@ import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
 import type { Catalog } from '../import/catalog.ts';
 import { addStatement, type ForeignKey, nameOf, readForeignKeys } from './foreign-keys.ts';
 import { patiently } from './live.ts';
-import { HOLDING, isTransient, keptName, type Staging } from './staging.ts';
+import { isHeld, keptName, type Staging } from './staging.ts';
 import { NAME_LENGTH } from './wanted.ts';
 
 /** One ALTER TABLE cannot drop and add a foreign key of the same name, so it briefly has this prefix. */
@@ -33,11 +33,12 @@ export async function findUnkeepable(
 ): Promise<Map<string, string>> {
   const causes = new Map<string, string>();
   if ((await live.value('SELECT @@sql_require_primary_key')) === '0') return causes;
-  const keys = await readForeignKeys(live);
+  const keysTo = Map.groupBy(await readForeignKeys(live), ({ parent }) => nameOf(parent));
+  const primaryKeys = await readConstraints(live, 'PRIMARY KEY');
   for (const table of tables) {
-    const children = keys.filter((it) => nameOf(it.parent) === nameOf(table)).map((it) => it.child);
+    const children = keysTo.get(nameOf(table))?.map(({ child }) => child) ?? [];
     for (const altered of [table, ...children])
-      if ((await constraintsOf(live, altered, 'PRIMARY KEY')).length === 0)
+      if (!primaryKeys.has(nameOf(altered)))
         causes.set(
           table.name,
           `${nameOf(altered)} has no primary key, and sql_require_primary_key forbids changing its constraints`,
@@ -49,21 +50,24 @@ export async function findUnkeepable(
 /**
  * The foreign keys of other tables have followed the replaced tables, and return to the restored
  * ones. Their own are dropped, because they would block or follow deletions in their parents.
+ * @param keys those to consider, as they are now
  */
 export async function detach(
   live: ByteConnection,
   { schema, staging }: Place,
   tables: readonly string[],
+  keys: readonly ForeignKey[],
 ): Promise<void> {
   if (tables.length === 0) return;
   const originals = new Map(tables.map((name) => [nameOf(staging.held(name)), { schema, name }]));
-  for (const key of await readForeignKeys(live)) {
-    const { child, name } = key;
+  const keysOf = Map.groupBy(keys, ({ child }) => nameOf(child));
+  for (const key of keys) {
     const parent = originals.get(nameOf(key.parent));
-    if (originals.has(nameOf(child)))
-      await alter(live, child, `ALTER TABLE ${nameOf(child)} DROP FOREIGN KEY ${quoteName(name)}`);
-    else if (parent !== undefined && child.schema !== HOLDING && !isTransient(child))
-      await repoint(live, key, parent);
+    if (parent !== undefined && !isHeld(key.child)) await repoint(live, key, parent);
+  }
+  for (const held of tables.map((it) => staging.held(it))) {
+    const drops = keysOf.get(nameOf(held))?.map((it) => `DROP FOREIGN KEY ${quoteName(it.name)}`);
+    if (drops) await alter(live, held, `ALTER TABLE ${nameOf(held)} ${drops.join(', ')}`);
   }
   await live.rows(`USE ${quoteName(schema)}`);
 }
@@ -76,11 +80,10 @@ export async function keep(
   atMs: number,
 ): Promise<Kept[]> {
   if (tables.length === 0) return [];
-  for (const held of tables.map((it) => staging.held(it))) {
-    const drops = (await constraintsOf(live, held, 'CHECK')).map(
-      (it) => `DROP CHECK ${quoteName(it)}`,
-    );
-    if (drops.length > 0) await patiently(live, `ALTER TABLE ${nameOf(held)} ${drops.join(', ')}`);
+  const checks = await readConstraints(live, 'CHECK');
+  for (const held of tables.map((it) => nameOf(staging.held(it)))) {
+    const drops = checks.get(held)?.map(([, , name = '']) => `DROP CHECK ${quoteName(name)}`);
+    if (drops) await patiently(live, `ALTER TABLE ${held} ${drops.join(', ')}`);
   }
   const placeOf = (table: string): Named => ({ schema, name: keptName(table, atMs) });
   const moves = tables.map((it) => `${nameOf(staging.held(it))} TO ${nameOf(placeOf(it))}`);
@@ -104,9 +107,9 @@ export async function renameBack(
   live: ByteConnection,
   saved: readonly ForeignKey[],
 ): Promise<void> {
-  const keys = await readForeignKeys(live);
+  const keysOf = Map.groupBy(await readForeignKeys(live), ({ child }) => nameOf(child));
   for (const key of saved) {
-    const own = keys.filter(({ child }) => nameOf(child) === nameOf(key.child));
+    const own = keysOf.get(nameOf(key.child)) ?? [];
     const cut = own.find(({ name }) => name === key.name.slice(0, NAME_LENGTH - MOVING.length));
     if (cut === undefined || own.some(({ name }) => name === key.name)) continue;
     await replaceKey(live, cut.name, key);
@@ -146,9 +149,13 @@ async function alter(live: ByteConnection, { schema }: Named, sql: string): Prom
   await patiently(live, sql);
 }
 
-async function constraintsOf(live: ByteConnection, table: Named, type: string): Promise<string[]> {
-  const query = `SELECT CONSTRAINT_NAME FROM information_schema.TABLE_CONSTRAINTS WHERE ${isTable(table)} AND CONSTRAINT_TYPE = '${type}'`;
-  return (await live.rows(query)).flat();
+/** The rows of schema, table and constraint name, by quoted table. */
+async function readConstraints(
+  live: ByteConnection,
+  type: string,
+): Promise<Map<string, string[][]>> {
+  const query = `SELECT TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME FROM information_schema.TABLE_CONSTRAINTS WHERE CONSTRAINT_TYPE = '${type}'`;
+  return Map.groupBy(await live.rows(query), (row) => quoteName(...row.slice(0, 2)));
 }
 
 function isTable({ schema, name }: Named): string {

@@ -1,6 +1,8 @@
 /** Completes or removes what a swap has left. Each function can be repeated after an interruption. */
 import { type ByteConnection, listSchemas } from '@radondb/mysql/client';
 import { type Named, quoteName } from '@radondb/mysql/sql';
+import { Catalog } from '../import/catalog.ts';
+import { readServerFacts } from '../import/server.ts';
 import { nameOf, readForeignKeys } from './foreign-keys.ts';
 import {
   detach,
@@ -12,7 +14,7 @@ import {
   type Place,
 } from './keep.ts';
 import { isRejection, patiently, readCatalog } from './live.ts';
-import { APART, HOLDING, isTransient, ORIGIN, STAGING, within } from './staging.ts';
+import { APART, HOLDING, isHeld, isTransient, ORIGIN, STAGING, within } from './staging.ts';
 
 interface Replaced {
   readonly tables: readonly string[];
@@ -27,7 +29,7 @@ export async function finishSwap(
   replaced: Replaced,
 ): Promise<Kept[]> {
   const kept = await dropUnkept(live, place, replaced);
-  await detach(live, place, kept);
+  await detach(live, place, kept, await readForeignKeys(live));
   return await keep(live, place, kept, replaced.keptAtMs);
 }
 
@@ -47,16 +49,15 @@ export async function dropUnkept(
     live,
     held.map((it) => staging.held(it)),
   );
-  const dropped = held.filter((it) => areDropped || unkeepable.has(staging.held(it).name));
-  const others = held.filter((it) => !dropped.includes(it));
-  const referenced = (await readForeignKeys(live))
-    .filter(({ child }) => child.schema !== HOLDING && !isTransient(child))
-    .map(({ parent }) => nameOf(parent));
+  const isDropped = (it: string): boolean => areDropped || unkeepable.has(staging.held(it).name);
+  const others = new Set(held.filter((it) => !isDropped(it)));
+  const outside = (await readForeignKeys(live)).filter(({ child }) => !isHeld(child));
+  const referenced = new Set(outside.map(({ parent }) => nameOf(parent)));
   const parents = tables.filter(
-    (name) => !others.includes(name) && referenced.includes(nameOf(staging.held(name))),
+    (name) => !others.has(name) && referenced.has(nameOf(staging.held(name))),
   );
-  await dropReplaced(live, place, dropped, parents);
-  return others;
+  await dropReplaced(live, place, held.filter(isDropped), parents);
+  return [...others];
 }
 
 /**
@@ -66,7 +67,8 @@ export async function dropUnkept(
 export async function removeStaging(live: ByteConnection): Promise<Kept[]> {
   const kept: Kept[] = [];
   const schemas = await listSchemas(live);
-  const catalog = await readCatalog(live);
+  const { inventory } = await readServerFacts(live);
+  const catalog = new Catalog(inventory);
   const exists = (table: Named): boolean => catalog.find({ kind: 'TABLE', ...table }) !== undefined;
   const finish = async (place: Place): Promise<void> => {
     const tables = catalog
@@ -82,9 +84,8 @@ export async function removeStaging(live: ByteConnection): Promise<Kept[]> {
   }
   for (const schema of [STAGING, HOLDING])
     if (schemas.delete(schema)) await patiently(live, `DROP DATABASE ${quoteName(schema)}`);
-  for (const schema of schemas.keys()) {
-    const left = catalog.objectsIn(schema).filter(isTransient);
-    if (left.length === 0) continue;
+  const transient = inventory.objects.filter((it) => isTransient(it) && schemas.has(it.schema));
+  for (const [schema, left] of Map.groupBy(transient, (it) => it.schema)) {
     await live.rows(`USE ${quoteName(schema)}`);
     await finish({ schema, staging: within(schema) });
     for (const object of left)

@@ -26,7 +26,7 @@ import type { Provisional } from './plan.ts';
 import { createPrograms } from './programs.ts';
 import { APART, keptName, PROBE, within } from './staging.ts';
 import { type SavedSwap, type Swap, swapTables } from './swap.ts';
-import { readTriggers, textOf } from './triggers.ts';
+import { missingFrom, readTriggers, textOf } from './triggers.ts';
 import type { Wanted } from './wanted.ts';
 
 /** Tables that have been copied and compared. It is stored as JSON. */
@@ -131,9 +131,8 @@ export class Placement {
     const placed = this.#staged.placed ?? (await this.#place());
     await this.#save({ placed });
     this.progress = 'Checking the foreign keys';
-    const orphans = await this.#findOrphans(
-      (it) => it.schema === schema && tables.includes(it.name),
-    );
+    const names = new Set(tables);
+    const orphans = await this.#findOrphans((it) => it.schema === schema && names.has(it.name));
     const { warnings, failures, repairs = [], swap } = this.#staged;
     return {
       loaded: placed.loaded,
@@ -153,12 +152,10 @@ export class Placement {
   /** For a swap that is given up: what the user may have to create. */
   async describeMissing(): Promise<string[]> {
     const [{ schema, tables }, { swap, programs }] = [this.#swap, this.#staged];
-    const existing = (await readTriggers(this.#live, schema, tables)).map(({ name }) => name);
+    const existing = await readTriggers(this.#live, schema, tables);
     const catalog = await readCatalog(this.#live);
     return [
-      ...((swap?.isRenamed ? swap.triggers : swap?.previous) ?? []).filter(
-        ({ name }) => !existing.includes(name),
-      ),
+      ...missingFrom((swap?.isRenamed ? swap.triggers : swap?.previous) ?? [], existing),
       ...programs.filter(
         ({ kind, name }) => !catalog.find({ kind: kind as ObjectKind, schema, name }),
       ),
@@ -266,8 +263,7 @@ async function createMissing(
   triggers: readonly Definition[],
   { repairs, failures }: Record<'repairs' | 'failures', string[]>,
 ): Promise<void> {
-  const existing = (await readTriggers(live, schema, tables)).map(({ name }) => name);
-  for (const trigger of triggers.filter(({ name }) => !existing.includes(name)))
+  for (const trigger of missingFrom(triggers, await readTriggers(live, schema, tables)))
     try {
       repairs.push(
         ...(await retryLocked(() => createProgram(live, schema, trigger))),

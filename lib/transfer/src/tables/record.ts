@@ -31,7 +31,7 @@ export interface Request {
   readonly dropsReplaced: boolean;
   /** Whether the application may not read every schema. */
   readonly isRestricted: boolean;
-  /** Whether a changed definition must be confirmed. */
+  /** Whether a changed definition or a long pause must be confirmed. */
   readonly asks: boolean;
   /** How long the restore of the scratch cluster may take. */
   readonly timeoutMs: number;

@@ -36,6 +36,8 @@ interface Created {
 
 export class StagedTables {
   rows = 0;
+  /** How long the CREATE TABLE statements have taken. */
+  creationMs = 0;
   /** The new names of the tables that MySQL can rebuild quickly, and with the same values. */
   readonly rebuildable = new Set<string>();
   progress = (): string => 'Creating the tables';
@@ -71,7 +73,9 @@ export class StagedTables {
       this.#signal.throwIfAborted();
       const create = table.stage(await showCreateTable(scratch, table));
       creates.set(table, create);
+      const startMs = performance.now();
       await naming(table, this.#createTable(table, create));
+      this.creationMs += performance.now() - startMs;
     }
     await resetSession(live);
     const [inScratch, inLive] = [tableReader(scratch), tableReader(live)];
@@ -163,10 +167,10 @@ export class StagedTables {
 
 /** For tables of one schema, which is read once. */
 function tableReader(session: ByteConnection): (table: Named) => Promise<Table> {
-  let tables: readonly Table[] | undefined;
+  let tables: ReadonlyMap<string, Table[]> | undefined;
   return async (table) => {
-    tables ??= await readTables(session, { include: [table.schema] });
-    const found = tables.find(({ name }) => name === table.name);
+    tables ??= Map.groupBy(await readTables(session, { include: [table.schema] }), (it) => it.name);
+    const found = tables.get(table.name)?.[0];
     if (found !== undefined) return found;
     throw new NotDoneError(printable(`The table ${nameOf(table)} was dropped during the restore`));
   };

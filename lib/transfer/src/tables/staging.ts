@@ -39,6 +39,11 @@ export function isTransient({ name }: Pick<Named, 'name'>): boolean {
   return name === PROBE || /^radondb~(new|old)~\w+$/.test(name);
 }
 
+/** Once the staged tables have been moved, whether a table is a replaced one that is not yet kept. */
+export function isHeld(table: Named): boolean {
+  return table.schema === HOLDING || isTransient(table);
+}
+
 /** A replaced table stays in its schema, whose grants and consumers' filters then still apply. */
 export function keptName(table: string, atMs: number): string {
   return `radondb~${new Date(atMs).toISOString().replaceAll(/\D/g, '').slice(0, 14)}~${short(table)}`;

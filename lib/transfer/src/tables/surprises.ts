@@ -10,16 +10,18 @@ import { isCopy, type Wanted } from './wanted.ts';
 /** The tables that refer to a restored one, and those that a cascade reaches through them. */
 export function describeChildren(wanted: Wanted, keys: readonly ForeignKey[]): string[] {
   const { toSchema, toTable, tables } = wanted;
+  const names = tables && new Set(toTable === null ? tables : [toTable]);
   const isRestored = ({ schema, name }: Named): boolean =>
-    schema === toSchema && (toTable === null ? (tables?.includes(name) ?? true) : name === toTable);
+    schema === toSchema && (names?.has(name) ?? true);
   const actionsOf = (key: ForeignKey): string[] =>
     key.actions.match(/ON \w+ (CASCADE|SET NULL)/g) ?? [];
   const outside = keys.filter(({ child }) => !isRestored(child) && !isTransient(child));
   const reached = new Set(outside.filter(({ parent }) => isRestored(parent)));
+  const cascading = outside.filter((it) => actionsOf(it).length > 0);
+  const cascadesFrom = Map.groupBy(cascading, ({ parent }) => nameOf(parent));
   for (const key of reached)
-    for (const next of actionsOf(key).length > 0 ? outside : [])
-      if (nameOf(next.parent) === nameOf(key.child) && actionsOf(next).length > 0)
-        reached.add(next);
+    if (actionsOf(key).length > 0)
+      for (const next of cascadesFrom.get(nameOf(key.child)) ?? []) reached.add(next);
   const lines = [...reached].map((key) => {
     const start = `The table ${nameOf(key.child)} is not restored. It refers to ${nameOf(key.parent)}`;
     const actions = actionsOf(key).join(' and ');
@@ -41,11 +43,11 @@ export async function describeReplacements(
   if (!overwrite) return [];
   const series = "SELECT SUBSTRING_INDEX(@@version, '.', 2)";
   const isSameSeries = (await scratch.value(series)) === (await live.value(series));
-  const existing = await readTables(live, { include: [toSchema] });
+  const existing = Map.groupBy(await readTables(live, { include: [toSchema] }), (it) => it.name);
   const pairs = (await readTables(scratch, { include: [schema] }))
     .filter((it) => tables?.includes(it.name) ?? !(isKept(it) || isTransient(it)))
     .flatMap((source) =>
-      existing.filter((it) => it.name === (toTable ?? source.name)).map((now) => ({ source, now })),
+      (existing.get(toTable ?? source.name) ?? []).map((now) => ({ source, now })),
     );
   const unkeepable = await findUnkeepable(live, dropsReplaced ? [] : pairs.map((it) => it.now));
   const read = async (session: ByteConnection, table: Table): Promise<Map<string, string>> =>

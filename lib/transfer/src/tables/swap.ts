@@ -1,15 +1,17 @@
 /**
  * Moves the staged tables into place with one RENAME TABLE. The steps around it run under LOCK
- * TABLES, so that no client finds a table without its triggers or foreign keys.
+ * TABLES, so that no client finds a table without its triggers or foreign keys. Clients wait
+ * for that lock, so every other step runs before or after it.
  */
 import type { ByteConnection } from '@radondb/mysql/client';
+import { showCreateTable } from '@radondb/mysql/rows';
 import { type Named, printable, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { NotDoneError } from '@radondb/runtime/command';
 import type { Definition } from '../dump/definitions.ts';
 import { addStatement, type ForeignKey, nameOf, readForeignKeys } from './foreign-keys.ts';
 import { detach, dropReplaced, findUnkeepable, freeTime, move } from './keep.ts';
 import { createProgram, isRejection, patiently, readCatalog, tryProgram } from './live.ts';
-import { APART, HOLDING, ORIGIN, PROBE, type Staging } from './staging.ts';
+import { APART, HOLDING, isHeld, ORIGIN, PROBE, type Staging } from './staging.ts';
 import { type MergedTriggers, mergeTriggers, readTriggers } from './triggers.ts';
 
 export interface Swap {
@@ -43,15 +45,21 @@ export interface SwapControl {
   save(swap: SavedSwap): Promise<void>;
 }
 
-/** @param current those of the tables to be replaced @throws NotDoneError if a later one does not fit */
+/**
+ * @param current those of the tables to be replaced
+ * @param tried later triggers that are known to fit
+ * @throws NotDoneError if a later one does not fit
+ */
 export async function fitTriggers(
   live: ByteConnection,
   { staging, triggers }: Swap,
   current: readonly Definition[],
+  tried: readonly Definition[] = [],
 ): Promise<MergedTriggers> {
   const merged = mergeTriggers(triggers, current);
+  const lost = Map.groupBy(merged.dropped, ({ table }) => table);
   for (const { name, table = '' } of merged.later) {
-    const earlier = merged.dropped.find((it) => it.table === table);
+    const earlier = lost.get(table)?.[0];
     if (earlier !== undefined)
       throw new NotDoneError(
         printable(
@@ -60,7 +68,9 @@ export async function fitTriggers(
       );
   }
   const advice = '. It is newer than the restored table. Drop that trigger, or pass --as NEW';
-  for (const trigger of merged.later) await tryProgram(live, staging, trigger, advice);
+  const fitting = new Set(tried.map((it) => JSON.stringify(it)));
+  for (const trigger of merged.later)
+    if (!fitting.has(JSON.stringify(trigger))) await tryProgram(live, staging, trigger, advice);
   return merged;
 }
 
@@ -69,7 +79,8 @@ export async function requireChildrenFit(
   live: ByteConnection,
   { schema, staging, tables }: Swap,
 ): Promise<void> {
-  const isRestored = (it: Named): boolean => it.schema === schema && tables.includes(it.name);
+  const names = new Set(tables);
+  const isRestored = (it: Named): boolean => it.schema === schema && names.has(it.name);
   const probe = { schema: staging.schema, name: PROBE };
   for (const key of await readForeignKeys(live)) {
     if (!isRestored(key.parent) || isRestored(key.child)) continue;
@@ -102,35 +113,26 @@ export async function swapTables(
   const catalog = await readCatalog(live);
   const exists = (table: Named): boolean => catalog.find({ ...table, kind: 'TABLE' }) !== undefined;
   const replaced = tables.filter((name) => overwrite && exists({ schema, name }));
-  const staged = tables.map((name) => nameOf(staging.staged(name)));
-  const moved = new Set([...staged, ...tables.map((name) => quoteName(schema, name))]);
-  const isMoved = (it: Named): boolean => moved.has(nameOf(it));
-  const keys = (await readForeignKeys(live)).filter((it) => [it.child, it.parent].some(isMoved));
-  const foreignKeys = keys.filter(({ child }) => !isMoved(child));
-  const unkeepable = await findUnkeepable(
-    live,
-    replaced.map((name) => ({ schema, name })),
-  );
-  const kept = replaced.filter((name) => !swap.dropsReplaced && !unkeepable.has(name));
-  const parents = replaced.filter(
-    (name) =>
-      !kept.includes(name) &&
-      foreignKeys.some(({ parent }) => nameOf(parent) === quoteName(schema, name)),
-  );
+  const { later } = await fitTriggers(live, swap, await readTriggers(live, schema, replaced));
+  const counters = new Map<string, bigint>();
+  await keepCounters(live, swap, replaced, counters, signal);
+  const { keys, crossing, foreignKeys, kept, parents } = await readRelations(live, swap, replaced);
   if (replaced.length > 0 && staging === APART) await createHolding(live, schema);
   const locked = new Set([
-    ...staged,
+    ...tables.map((name) => nameOf(staging.staged(name))),
     ...replaced.map((name) => quoteName(schema, name)),
     ...keys.flatMap(({ child, parent }) => [child, parent].filter(exists).map(nameOf)),
   ]);
   if (locked.size > 0)
     await patiently(live, `LOCK TABLES ${[...locked].join(' WRITE, ')} WRITE`, signal);
   try {
-    for (const name of replaced) await keepCounter(live, { schema, name }, staging.staged(name));
+    // Both can have changed until now, but only the changes cost a statement.
+    await keepCounters(live, swap, replaced, counters);
     const previous = await readTriggers(live, schema, replaced);
-    const { all: triggers, dropped, warnings: said } = await fitTriggers(live, swap, previous);
+    const { all: triggers, dropped, warnings } = await fitTriggers(live, swap, previous, later);
+    const existing = new Set(replaced);
     const returning = dropped
-      .filter(({ table = '' }) => replaced.includes(table))
+      .filter(({ table = '' }) => existing.has(table))
       .map(
         (it) => `The trigger ${quoteName(it.name)} had been dropped since that point, and is back.`,
       );
@@ -141,20 +143,69 @@ export async function swapTables(
       triggers,
       foreignKeys,
       keptAtMs,
-      warnings: [...said, ...returning],
+      warnings: [...warnings, ...returning],
     };
     await save({ ...saved, isRenamed: false });
     await rename(live, swap, replaced, previous);
     await save({ ...saved, isRenamed: true });
     // The others wait: under LOCK TABLES, dropping a chain of related tables fails with error 1146.
     await dropReplaced(live, swap, parents, parents);
-    const warnings: string[] = [];
-    for (const trigger of triggers) warnings.push(...(await createProgram(live, schema, trigger)));
-    await detach(live, swap, kept);
-    return warnings;
+    const said: string[] = [];
+    for (const trigger of triggers) said.push(...(await createProgram(live, schema, trigger)));
+    if (crossing.length > 0) await detachFromLive(live, swap, kept, foreignKeys);
+    return said;
   } finally {
     await live.run('UNLOCK TABLES');
   }
+}
+
+interface Relations {
+  /** All foreign keys from or to a table that moves. */
+  readonly keys: readonly ForeignKey[];
+  /** Those of them whose other table stays. */
+  readonly crossing: readonly ForeignKey[];
+  /** Those of them whose child stays. */
+  readonly foreignKeys: readonly ForeignKey[];
+  readonly kept: readonly string[];
+  /** The replaced tables that are dropped, and that a table that stays refers to. */
+  readonly parents: readonly string[];
+}
+
+async function readRelations(
+  live: ByteConnection,
+  { schema, staging, tables, dropsReplaced }: Swap,
+  replaced: readonly string[],
+): Promise<Relations> {
+  const unkeepable = await findUnkeepable(
+    live,
+    replaced.map((name) => ({ schema, name })),
+  );
+  const isKept = (name: string): boolean => !dropsReplaced && !unkeepable.has(name);
+  const moved = new Set(
+    tables.flatMap((name) => [staging.staged(name), { schema, name }]).map(nameOf),
+  );
+  const isMoved = (it: Named): boolean => moved.has(nameOf(it));
+  const keys = (await readForeignKeys(live)).filter((it) => [it.child, it.parent].some(isMoved));
+  const crossing = keys.filter(({ child, parent }) => isMoved(child) !== isMoved(parent));
+  const foreignKeys = crossing.filter(({ child }) => !isMoved(child));
+  const referenced = new Set(foreignKeys.map(({ parent }) => nameOf(parent)));
+  const parents = replaced.filter(
+    (name) => !isKept(name) && referenced.has(quoteName(schema, name)),
+  );
+  return { keys, crossing, foreignKeys, kept: replaced.filter(isKept), parents };
+}
+
+/** A foreign key between two replaced tables affects no client, so `finishSwap` drops it. */
+async function detachFromLive(
+  live: ByteConnection,
+  swap: Swap,
+  kept: readonly string[],
+  outside: readonly ForeignKey[],
+): Promise<void> {
+  const children = [swap.staging.held(''), ...outside.map(({ child }) => child)];
+  const keys = await readForeignKeys(live, new Set(children.map(({ schema }) => schema)));
+  const ties = keys.filter(({ child, parent }) => isHeld(child) !== isHeld(parent));
+  await detach(live, swap, kept, ties);
 }
 
 async function createHolding(live: ByteConnection, schema: string): Promise<void> {
@@ -164,15 +215,28 @@ async function createHolding(live: ByteConnection, schema: string): Promise<void
   await live.rows(`INSERT IGNORE INTO ${origin} VALUES (${textLiteral(schema)})`);
 }
 
-/** Other tables and systems may still have the IDs that were assigned after the restore point. */
-async function keepCounter(live: ByteConnection, table: Named, staged: Named): Promise<void> {
-  const counterIn = async (of: Named): Promise<bigint> => {
-    const [[, create = ''] = []] = await live.rows(`SHOW CREATE TABLE ${nameOf(of)}`);
-    return BigInt(/^\).* ENGINE=\w+ AUTO_INCREMENT=(\d+)/m.exec(create)?.[1] ?? 1);
-  };
-  const next = await counterIn(table);
-  if (next > (await counterIn(staged)))
-    await live.rows(`ALTER TABLE ${nameOf(staged)} AUTO_INCREMENT = ${next}`);
+/**
+ * Other tables and systems may still have the IDs that were assigned after the restore point.
+ * @param counters gets those of the staged tables, so that a second call need not read them
+ */
+async function keepCounters(
+  live: ByteConnection,
+  { schema, staging }: Swap,
+  replaced: readonly string[],
+  counters: Map<string, bigint>,
+  signal?: AbortSignal,
+): Promise<void> {
+  const read = async (table: Named): Promise<bigint> =>
+    BigInt(
+      /^\).* ENGINE=\w+ AUTO_INCREMENT=(\d+)/m.exec(await showCreateTable(live, table))?.[1] ?? 1,
+    );
+  for (const name of replaced) {
+    const staged = staging.staged(name);
+    const [own, next] = [counters.get(name) ?? (await read(staged)), await read({ schema, name })];
+    if (next > own)
+      await patiently(live, `ALTER TABLE ${nameOf(staged)} AUTO_INCREMENT = ${next}`, signal);
+    counters.set(name, next > own ? next : own);
+  }
 }
 
 /** A table with triggers cannot move to another schema. They return if the rename fails. */
@@ -192,12 +256,12 @@ async function rename(
     // From the last, so that creating the missing ones again gives the same order.
     for (const trigger of triggers.toReversed()) {
       await live.rows(`DROP TRIGGER ${nameOf(trigger)}`);
-      dropped.unshift(trigger);
+      dropped.push(trigger);
     }
     if (moves.length > 0) await live.rows(`RENAME TABLE ${moves.join(', ')}`);
   } catch (error) {
     if (!isRejection(error)) throw error;
-    for (const trigger of dropped) await createProgram(live, schema, trigger);
+    for (const trigger of dropped.toReversed()) await createProgram(live, schema, trigger);
     throw error;
   }
 }

@@ -1,13 +1,15 @@
 /** Copies tables from the scratch cluster into staged tables of the running one. Nothing else changes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteConnection, listSchemas } from '@radondb/mysql/client';
-import { printable, quoteName, textLiteral } from '@radondb/mysql/sql';
-import { NotFoundError } from '@radondb/runtime/command';
+import { type Named, printable, quoteName, textLiteral } from '@radondb/mysql/sql';
+import { NotDoneError, NotFoundError } from '@radondb/runtime/command';
+import type { Definition } from '../dump/definitions.ts';
 import { openSnapshot, type Snapshot } from '../dump/snapshot.ts';
-import { describe } from '../import/catalog.ts';
+import { type Catalog, describe } from '../import/catalog.ts';
 import { type OpenDefiner, withDefiners } from './definers.ts';
 import { addStatement, nameOf, readForeignKeys } from './foreign-keys.ts';
 import { enter, isRejection, patiently, readDestination, tryProgram } from './live.ts';
+import { describePause, type SwapWork } from './pause.ts';
 import type { Staged } from './placement.ts';
 import { type Plan, planTables, untouched } from './plan.ts';
 import type { TableSizes } from './room.ts';
@@ -15,7 +17,7 @@ import { StagedTables } from './staged-tables.ts';
 import { APART, within } from './staging.ts';
 import { describeChildren, describeReplacements } from './surprises.ts';
 import { fitTriggers, requireChildrenFit, type Swap } from './swap.ts';
-import { readTriggers } from './triggers.ts';
+import { mergeTriggers, readTriggers, withoutScript } from './triggers.ts';
 import type { Wanted } from './wanted.ts';
 
 const EVENT_LOOKS = 40;
@@ -35,6 +37,8 @@ export interface TransferOptions {
   readonly signal: AbortSignal;
   /** @throws NotDoneError if tables of this size do not fit */
   readonly requireRoom: (sizes: TableSizes) => void;
+  /** Shows the warnings before any row is copied. @throws NotDoneError if the user declines */
+  readonly confirm: (warnings: readonly string[]) => Promise<void>;
 }
 
 export class Transfer {
@@ -66,7 +70,12 @@ export class Transfer {
     this.progress = () => staged.progress();
     await enter(live, staging.schema, collation);
     await staged.create();
-    await this.#tryDefinitions(plan, swap);
+    const trial = await this.#tryDefinitions(plan, swap);
+    const moves = await this.#countMoves(plan, swap, destination.catalog);
+    await this.#options.confirm(
+      describePause({ ...trial, ...moves, creationMs: staged.creationMs }),
+    );
+    this.progress = () => staged.progress();
     await staged.fill();
     await this.#noteSurprises();
     await requireChildrenFit(live, swap);
@@ -129,7 +138,9 @@ export class Transfer {
     const total = (at: number): number => chosen.reduce((sum, row) => sum + Number(row[at]), 0);
     this.#options.requireRoom({ rowBytes: total(1), indexBytes: total(2) });
     if (tables === null) await this.#awaitEvents(schema);
-    return await openSnapshot(scratch, tables?.map((it) => quoteName(schema, it)) ?? [schema]);
+    const chosenNames = tables?.map((it) => quoteName(schema, it)) ?? [schema];
+    const snapshot = await openSnapshot(scratch, chosenNames);
+    return { ...snapshot, definitions: snapshot.definitions.map(withoutScript) };
   }
 
   /** A new primary gives replicated events their real status just after it has opened. */
@@ -147,20 +158,51 @@ export class Transfer {
   }
 
   /** Finds out whether the server accepts them, before any row is copied. */
-  async #tryDefinitions(plan: Plan, swap: Swap): Promise<void> {
+  async #tryDefinitions(plan: Plan, swap: Swap): Promise<Pick<SwapWork, 'triggers' | 'trialMs'>> {
+    const { openDefiner, signal } = this.#options;
+    this.progress = () => 'Checking the triggers and routines';
     await requireChildrenFit(this.#live, swap);
     const current = await readTriggers(this.#live, swap.schema, swap.tables);
+    const { all: merged, warnings } = mergeTriggers(plan.triggers, current);
     const all = [...plan.triggers, ...plan.programs, ...current];
-    await withDefiners(this.#live, this.#options.openDefiner, all, async (session) => {
+    await requireStorable(this.#live, [all, merged, warnings]);
+    let trialMs = 0;
+    await withDefiners(this.#live, openDefiner, all, async (session) => {
+      const tryEach = async (definitions: readonly Definition[]): Promise<void> => {
+        for (const it of definitions) {
+          signal.throwIfAborted();
+          await tryProgram(session, swap.staging, it);
+        }
+      };
       await session.rows(`USE ${quoteName(swap.staging.schema)}`);
-      const routines = plan.programs.filter(({ kind }) => kind !== 'VIEW' && kind !== 'EVENT');
-      for (const it of [...plan.triggers, ...routines]) await tryProgram(session, swap.staging, it);
+      await tryEach(plan.programs.filter(({ kind }) => kind !== 'VIEW' && kind !== 'EVENT'));
+      const startMs = performance.now();
+      await tryEach(plan.triggers);
       await fitTriggers(session, swap, current);
+      trialMs = performance.now() - startMs;
     });
+    return { triggers: { dropped: current.length, created: merged.length }, trialMs };
+  }
+
+  async #countMoves(
+    plan: Plan,
+    { schema, tables }: Swap,
+    catalog: Catalog,
+  ): Promise<Pick<SwapWork, 'tables' | 'replaced' | 'crossingKeys'>> {
+    const inPlace = tables.map((name) => ({ schema, name }));
+    const moved = new Set([...inPlace, ...plan.tables.map(({ staged }) => staged)].map(nameOf));
+    const isMoved = (it: Named): boolean => moved.has(nameOf(it));
+    const keys = [...(await readForeignKeys(this.#live)), ...plan.foreignKeys];
+    return {
+      tables: tables.length,
+      replaced: inPlace.filter((it) => catalog.find({ ...it, kind: 'TABLE' })).length,
+      crossingKeys: keys.filter(({ child, parent }) => isMoved(child) !== isMoved(parent)).length,
+    };
   }
 
   /** Resolves to why some could not be created. */
   async #addForeignKeys({ foreignKeys }: Plan): Promise<string[]> {
+    this.progress = () => 'Adding the foreign keys';
     const failures: string[] = [];
     for (const key of foreignKeys)
       await patiently(this.#live, addStatement(key), this.#options.signal).catch((error) => {
@@ -171,4 +213,13 @@ export class Transfer {
       });
     return failures;
   }
+}
+
+/** The swap stores its definitions with one statement, in hexadecimal, while the tables are locked. */
+async function requireStorable(live: ByteConnection, definitions: unknown): Promise<void> {
+  const bytes = 2 * Buffer.byteLength(JSON.stringify(definitions));
+  if (bytes > Number(await live.value('SELECT @@max_allowed_packet')))
+    throw new NotDoneError(
+      `The definitions of the triggers, routines and views need ${bytes} bytes. Raise spec.mysql.config.max_allowed_packet well above that`,
+    );
 }

@@ -18,11 +18,26 @@ export async function readTriggers(
   schema: string,
   tables: readonly string[] | null,
 ): Promise<Definition[]> {
+  const chosen = tables && new Set(tables);
   const triggers: Definition[] = [];
   for (const program of await listPrograms(live, schema))
-    if (program[0] === 'TRIGGER' && (tables?.includes(program[2] ?? '') ?? true))
+    if (program[0] === 'TRIGGER' && (chosen?.has(program[2] ?? '') ?? true))
       triggers.push(await readProgram(live, { name: schema, collation: '' }, program));
-  return triggers;
+  return triggers.map(withoutScript);
+}
+
+/** The script for a dump would double the size of the record, and a restore does not run it. */
+export function withoutScript(definition: Definition): Definition {
+  return { ...definition, sql: '' };
+}
+
+/** The triggers whose names `others` lacks. */
+export function missingFrom(
+  triggers: readonly Definition[],
+  others: readonly Definition[],
+): Definition[] {
+  const names = new Set(others.map(({ name }) => name));
+  return triggers.filter(({ name }) => !names.has(name));
 }
 
 /** A later trigger keeps its place before those that it precedes now. */
@@ -30,27 +45,38 @@ export function mergeTriggers(
   restored: readonly Definition[],
   current: readonly Definition[],
 ): MergedTriggers {
-  const namesake = ({ name }: Definition): Definition | undefined =>
-    restored.find((it) => it.name.localeCompare(name, 'en', { sensitivity: 'base' }) === 0);
-  const all = [...restored];
+  const byName = new Map(restored.map((it) => [foldName(it.name), it]));
+  const later: Definition[] = [];
   const warnings: string[] = [];
-  for (const [at, trigger] of current.entries()) {
-    const [earlier, what] = [namesake(trigger), `The trigger ${quoteName(trigger.name)}`];
+  /** By table, the later triggers since the last one that is restored. */
+  const waiting = new Map<string | undefined, Definition[]>();
+  /** By restored trigger that exists now, the later ones that precede it. */
+  const preceding = new Map<Definition, Definition[]>();
+  for (const trigger of current) {
+    const earlier = byName.get(foldName(trigger.name));
+    const what = `The trigger ${quoteName(trigger.name)}`;
     if (earlier === undefined) {
-      const next = current
-        .slice(at)
-        .map(namesake)
-        .find((it) => it?.table === trigger.table);
-      all.splice(next === undefined ? all.length : all.indexOf(next), 0, trigger);
+      later.push(trigger);
+      waiting.getOrInsert(trigger.table, []).push(trigger);
       warnings.push(`${what} did not exist at that point, and is unchanged.`);
-    } else if (earlier.program.create !== trigger.program.create)
+      continue;
+    }
+    preceding.getOrInsert(earlier, []).push(...(waiting.get(earlier.table) ?? []));
+    waiting.delete(earlier.table);
+    if (earlier.program.create !== trigger.program.create)
       warnings.push(
         `${what} had changed since that point. The replaced one was: ${textOf(trigger)}`,
       );
   }
-  const later = current.filter((it) => namesake(it) === undefined);
-  const kept = current.map(namesake);
-  return { all, later, dropped: restored.filter((it) => !kept.includes(it)), warnings };
+  const placed = restored.flatMap((it) => [...(preceding.get(it) ?? []), it]);
+  const all = [...placed, ...[...waiting.values()].flat()];
+  return { all, later, dropped: restored.filter((it) => !preceding.has(it)), warnings };
+}
+
+/** MySQL compares the names of triggers without regard to case and to Latin and Greek accents. */
+function foldName(name: string): string {
+  const decomposed = name.toLowerCase().normalize('NFD');
+  return decomposed.replaceAll(/(?<=[\p{sc=Latin}\p{sc=Greek}])\p{M}+/gu, '');
 }
 
 export function textOf({ program }: Definition): string {
