@@ -1,6 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import { API_VERSION, type Manifest, parseManifest, recordOf } from '@radondb/api';
-import { codeOf } from '@radondb/runtime';
+import { codeOf, messageOf } from '@radondb/runtime';
+import { readInputFile } from '@radondb/runtime/files';
 import { UsageError } from './exit-codes.ts';
 import { decodeYaml, parseYaml } from './yaml-documents.ts';
 
@@ -51,9 +51,13 @@ const UNREADABLE: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
 };
 
-/** @throws UsageError that says why it cannot be read */
-export async function readManifestText(path: string): Promise<string> {
-  const bytes = await readFile(path).catch((cause: unknown) => {
+/** @param stream replaces the file @throws UsageError that says why it cannot be read */
+export async function readManifestText(
+  path: string,
+  stream?: AsyncIterable<Buffer>,
+): Promise<string> {
+  const bytes = await readInputFile(path, stream).catch((cause: unknown) => {
+    if (codeOf(cause) === 'EFBIG') throw new UsageError(messageOf(cause), { cause });
     const why = UNREADABLE[codeOf(cause)] ?? String(cause);
     throw new UsageError(`${path} cannot be read: ${why}`, { cause });
   });

@@ -1,13 +1,13 @@
 /** Reads YAML as people save it, and as kubectl reads it. */
 
 import { escapeLines } from '@radondb/api/logs';
+import { parseYamlDocuments } from '@radondb/kube/yaml';
 import { messageOf } from '@radondb/runtime';
 import { decodeText, encodingOf } from '@radondb/runtime/text';
 import {
   type CreateNodeOptions,
   Document,
   isScalar,
-  parseAllDocuments,
   type SchemaOptions,
   visit,
   type YAMLParseError,
@@ -34,7 +34,7 @@ export function decodeYaml(path: string, bytes: Buffer): string {
 /** @throws UsageError with lines and columns; `path` is for the messages */
 export function parseYaml(path: string, text: string): readonly unknown[] {
   const lines = text.split(/\r\n?|\n/);
-  const documents = parseAllDocuments(lines.join('\n'), { prettyErrors: true, merge: true });
+  const documents = parseYamlDocuments(lines.join('\n'));
   const errors = documents.flatMap((document) => document.errors);
   if (errors.length > 0) {
     const hints = HINTS.flatMap(([pattern, hint]) => {

@@ -1,4 +1,3 @@
-import { buffer } from 'node:stream/consumers';
 import { printable } from '@radondb/api/logs';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
@@ -6,7 +5,7 @@ import { type Converted, convert } from '../convert/convert.ts';
 import type { Note } from '../convert/old-object.ts';
 import { UsageError } from '../exit-codes.ts';
 import { readManifestText } from '../manifest-file.ts';
-import { decodeYaml, parseYaml, toYaml } from '../yaml-documents.ts';
+import { parseYaml, toYaml } from '../yaml-documents.ts';
 
 interface Options {
   readonly file: readonly string[];
@@ -48,9 +47,7 @@ Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, review it, 
 }
 
 async function read(file: string): Promise<readonly unknown[]> {
-  const text =
-    file === '-' ? decodeYaml(file, await buffer(process.stdin)) : await readManifestText(file);
-  return parseYaml(file, text);
+  return parseYaml(file, await readManifestText(file, file === '-' ? process.stdin : undefined));
 }
 
 function render({ from, objects, notes }: Converted): string {

@@ -1,6 +1,5 @@
 /** Opens the store that `--store` names, without a cluster or a Kubernetes API. */
 
-import { readFile } from 'node:fs/promises';
 import {
   CREDENTIAL_FILES,
   type S3Settings,
@@ -9,6 +8,7 @@ import {
 } from '@radondb/api/backup';
 import { openStore, type Store, StoreError } from '@radondb/backup/store';
 import { messageOf } from '@radondb/runtime';
+import { readInputFile } from '@radondb/runtime/files';
 import { decodeText } from '@radondb/runtime/text';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 
@@ -124,7 +124,7 @@ async function readNamedFile(
 ): Promise<string | undefined> {
   const file = env[variable];
   if (!file) return undefined;
-  return await readFile(file).then(decodeText, (error: unknown) => {
+  return await readInputFile(file).then(decodeText, (error: unknown) => {
     throw new UsageError(`Cannot read ${variable}: ${messageOf(error)}`);
   });
 }

@@ -3,7 +3,8 @@ import type { MysqlCluster } from '@radondb/api';
 import { isRecord } from '@radondb/api';
 import { DataRefusedError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
-import { parse, stringify } from 'yaml';
+import { parseYamlValue } from '@radondb/kube/yaml';
+import { stringify } from 'yaml';
 import { clusterLayout, type DataFolderLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { clusterFolders } from './cluster-folders.ts';
@@ -28,7 +29,7 @@ export async function readAppliedSpec(
   const { specFile } = clusterLayout(layout, name);
   const text = await readText(specFile);
   if (text === null) return null;
-  const value: unknown = parse(text);
+  const value = parseYamlValue(text);
   if (!isRecord(value) || !isRecord(value['spec'])) {
     throw new DataRefusedError(`${specFile} is damaged: apply the manifest of the cluster again`);
   }

@@ -3,10 +3,10 @@
  * certificates and proxies. Its typed clients are not used because they drop unknown fields, nor is
  * its informer, which stops permanently after a 5xx status.
  */
-import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { dirname } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
+import { readInputFile } from '@radondb/runtime/files';
 import type { Credentials, KubeConnection, TlsMaterial } from './connection.ts';
 import { ExecPlugin, type Person } from './exec-plugin.ts';
 import { type KubeconfigText, mergeKubeconfigs } from './kubeconfig-files.ts';
@@ -97,7 +97,7 @@ async function textOf(source: KubeconfigSource): Promise<string> {
 
 async function readKubeconfig(path: string): Promise<KubeconfigText> {
   const name = `kubeconfig ${path}`;
-  return { name, folder: dirname(path), text: await readFile(path, 'utf8') };
+  return { name, folder: dirname(path), text: String(await readInputFile(path)) };
 }
 
 function load(

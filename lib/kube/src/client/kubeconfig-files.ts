@@ -2,7 +2,7 @@
 
 import { isAbsolute, join } from 'node:path';
 import { isRecord, recordsIn } from '@radondb/api';
-import { parse } from 'yaml';
+import { parseYamlValue } from '../yaml.ts';
 
 export interface KubeconfigText {
   /** For messages. */
@@ -46,7 +46,7 @@ export function mergeKubeconfigs(files: readonly KubeconfigText[]): string {
 function parseKubeconfig({ name, text }: KubeconfigText): Fields {
   try {
     // An empty file is a valid kubeconfig.
-    const config: unknown = parse(text) ?? {};
+    const config = parseYamlValue(text) ?? {};
     if (isRecord(config)) return config;
   } catch (error) {
     throw new Error(`${name} is not a kubeconfig`, { cause: error });

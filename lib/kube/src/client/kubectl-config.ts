@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { KubeConfig } from '@kubernetes/client-node';
 import { recordOf, recordsIn } from '@radondb/api';
+import { readInputFile } from '@radondb/runtime/files';
 
 export class KubectlConfig extends KubeConfig {
   /** client-node drops the fields of a user that it does not know. */
@@ -16,8 +17,12 @@ export class KubectlConfig extends KubeConfig {
   }
 
   override async applyToHTTPSOptions(options: RequestOptions): Promise<void> {
+    const user = this.getCurrentUser();
+    // client-node reads these files itself, whatever their size.
+    for (const file of [this.getCurrentCluster()?.caFile, user?.certFile, user?.keyFile])
+      if (file) await readInputFile(file);
     await super.applyToHTTPSOptions(options);
-    const entry = this.#users.find(({ name }) => name === this.getCurrentUser()?.name);
+    const entry = this.#users.find(({ name }) => name === user?.name);
     options.headers = { ...options.headers, ...impersonationOf(recordOf(entry?.['user'])) };
     const { server = '', proxyUrl = '', tlsServerName = '' } = this.getCurrentCluster() ?? {};
     const tls = (options.agent as Agent).options;

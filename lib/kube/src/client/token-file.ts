@@ -1,7 +1,7 @@
 /** Supports `tokenFile` in a kubeconfig. The token is rotated, so the file is read each time. */
-import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import type { User } from '@kubernetes/client-node';
+import { readInputFile } from '@radondb/runtime/files';
 import { TOKEN_FILE } from './kubeconfig-files.ts';
 
 /** A client-node authenticator. */
@@ -11,7 +11,7 @@ export class TokenFile {
   }
 
   async applyAuthentication(user: User, options: RequestOptions): Promise<void> {
-    const token = (await readFile(user.authProvider.config.path, 'utf8')).trim();
+    const token = String(await readInputFile(user.authProvider.config.path)).trim();
     options.headers = { ...options.headers, Authorization: `Bearer ${token}` };
   }
 }

@@ -1,6 +1,6 @@
+import { parseYamlValue } from '@radondb/kube/yaml';
 import { readLimited } from '@radondb/runtime/http';
 import type { Request } from 'express';
-import { parse as parseYaml } from 'yaml';
 import { badRequest, StatusError, unsupportedMediaType } from '../status-error.ts';
 import { decodeProtobuf, PROTOBUF } from './protobuf.ts';
 
@@ -51,7 +51,7 @@ function fromYaml(text: string): unknown {
     // The body may still be YAML.
   }
   try {
-    return parseYaml(text);
+    return parseYamlValue(text);
   } catch (cause) {
     throw badRequest(`error decoding YAML: ${String(cause)}`);
   }
