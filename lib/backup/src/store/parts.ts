@@ -20,6 +20,8 @@ function bufferOf(bytes: number): Buffer {
 
 /** All parts but the last have this size, because some stores require equal parts. */
 export function partBytesFor(maxBytes: number, parts: number): number {
+  // One request costs both sides less than the four of an upload in two parts.
+  if (maxBytes > MIN_PART_BYTES && maxBytes <= 2 * MIN_PART_BYTES) return 2 * MIN_PART_BYTES;
   return Math.max(MIN_PART_BYTES, Math.ceil(maxBytes / parts / MIB) * MIB);
 }
 

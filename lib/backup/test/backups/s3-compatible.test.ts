@@ -66,6 +66,16 @@ test('a listing that cannot be continued is an error', async (t) => {
   });
 });
 
+test('an object that is known to be a little larger than a part takes one request', async (t) => {
+  const methods = [];
+  const store = await aStore(t, (method, _query, response) => {
+    methods.push(method);
+    response.end();
+  });
+  await store.put('a', inChunks(Buffer.alloc(BYTES), 65_536), { maxBytes: BYTES });
+  assert.deepEqual(methods, ['PUT']);
+});
+
 /** @param complete answers the nth request to complete the upload */
 function multipart(storedBytes, complete) {
   let completions = 0;
