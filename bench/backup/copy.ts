@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { COPY_NODE_ARGS, JOB_VARIABLES, storeVariables } from '../../lib/api/src/backup/index.ts';
+import { JOB_NODE_ARGS, JOB_VARIABLES, storeVariables } from '../../lib/api/src/backup/index.ts';
 import { openStore } from '../../lib/backup/src/store/index.ts';
 import { FOLDER, TIMELINE } from '../../lib/backup/test/archiver/an-archive.ts';
 import { bundleProgram } from '../../lib/binaries/src/bundle/index.ts';
@@ -58,7 +58,7 @@ async function measure(file: string, args: readonly string[], env: object) {
 
 function job() {
   const task = { kind: 'copy', source: first.settings, windowMs: 86_400_000, isComplete: true };
-  return measure(process.execPath, [...COPY_NODE_ARGS, join(folder, 'worker.mjs'), 'backup-job'], {
+  return measure(process.execPath, [...JOB_NODE_ARGS, join(folder, 'worker.mjs'), 'backup-job'], {
     ...second.env,
     [storeVariables('source').credentialsDir]: first.mounts.credentialsDir,
     [JOB_VARIABLES.request]: JSON.stringify({ store: second.settings, timeline: TIMELINE, task }),

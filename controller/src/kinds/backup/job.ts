@@ -12,7 +12,6 @@ import {
   tlsSecretName,
 } from '@radondb/api';
 import {
-  COPY_NODE_ARGS,
   JOB_NODE_ARGS,
   JOB_PROGRESS_PORT,
   JOB_VARIABLES,
@@ -164,11 +163,10 @@ export function jobPod(
   },
 ): V1PodSpec {
   const { request, cluster, pod, image, parts, resources } = input;
-  const nodeArgs = request.task.kind === 'copy' ? COPY_NODE_ARGS : JOB_NODE_ARGS;
   const container: V1Container = {
     name: JOB_CONTAINER,
     image,
-    command: [`${PAYLOAD}/node`, ...nodeArgs, `${PAYLOAD}/worker.mjs`, 'backup-job'],
+    command: [`${PAYLOAD}/node`, ...JOB_NODE_ARGS, `${PAYLOAD}/worker.mjs`, 'backup-job'],
     env: [
       { name: JOB_VARIABLES.request, value: JSON.stringify(request) },
       { name: JOB_VARIABLES.resultFile, value: RESULT_FILE },

@@ -36,10 +36,11 @@ export const JOB_VARIABLES = Object.freeze({
   donors: 'RADONDB_DONORS',
   zone: 'RADONDB_ZONE',
 });
-/** A small young generation makes Node free the buffers of a transfer sooner. */
-export const JOB_NODE_ARGS = ['--max-semi-space-size=1'] as const;
-/** With the usual heap, the buffers of a copy cause a full garbage collection every 20 MB. */
-export const COPY_NODE_ARGS = [...JOB_NODE_ARGS, '--initial-old-space-size=64'] as const;
+/**
+ * A small young generation makes Node free the buffers of a transfer sooner. With the usual old
+ * generation, these buffers cause a full garbage collection every 20 MB.
+ */
+export const JOB_NODE_ARGS = ['--max-semi-space-size=1', '--initial-old-space-size=64'] as const;
 export const JOB_PROGRESS_PORT = MEMBER_PORTS.metrics;
 export const JOB_PROGRESS_PATH = '/progress';
 /** After `failed` another attempt may succeed. After `permanent` the user must change something. */
