@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { ensureBackupAccount } from '../../agent/src/ha/mysqld/accounts/backup-account.ts';
-import { JOB_NODE_ARGS } from '../../lib/api/src/backup/index.ts';
 import { removeBackup } from '../../lib/backup/src/job/delete-backup.ts';
 import { openStore } from '../../lib/backup/src/store/open-store.ts';
 import { CURRENT_ROOT, releasedRoot } from '../../test/compatibility/released.ts';
@@ -69,6 +68,8 @@ async function slowDisk(name: string) {
 
 /** Each row has about 450 bytes, of which half are random, and an entry in a random index. */
 async function grow(source, shares: number[], fromMegabytes: number, toMegabytes: number) {
+  // With its small redo log, the donor would write the whole random index at each checkpoint.
+  await source.write('ALTER INSTANCE DISABLE INNODB REDO_LOG');
   for (const [table, share] of shares.entries()) {
     const rowsAt = (megabytes: number) => Math.ceil(megabytes * share * ROWS_PER_MEGABYTE);
     const statements = [
@@ -82,9 +83,11 @@ async function grow(source, shares: number[], fromMegabytes: number, toMegabytes
     const unlogged = `SET sql_log_bin = 0, cte_max_recursion_depth = ${BATCH_ROWS}`;
     for (const statement of statements) await source.write(unlogged, statement);
   }
+  await source.write('ALTER INSTANCE ENABLE INNODB REDO_LOG');
 }
 
-async function runTask(source, minio, disk, request: object) {
+async function runTask(source, minio, disk, request: { root: string }) {
+  const { JOB_NODE_ARGS } = await import(join(request.root, 'lib/api/src/backup/index.ts'));
   const account = await source.session((it) => ensureBackupAccount(it, 'secret'));
   const program = join(import.meta.dirname, 'night-job.ts');
   const child = run(process.execPath, ['--conditions=@radondb/source', ...JOB_NODE_ARGS, program], {
@@ -151,7 +154,7 @@ async function measure(shape: string, disks) {
   const myCnf = ['innodb_buffer_pool_size = 2G', 'innodb_redo_log_capacity = 64M'];
   const installation = { ...found.installation, mysqld: disks.member.mysqld };
   const source = await openBackedUpServer(installation, { store, myCnf });
-  const task = (request: object) => runTask(source, minio, disks.job, request);
+  const task = (request) => runTask(source, minio, disks.job, request);
   const shares = SHAPES[shape](Number(values.tables));
   const nights = new Map(trees.map((tree) => [tree, sizes.map(() => Array.of())]));
   try {
@@ -159,7 +162,7 @@ async function measure(shape: string, disks) {
       print(`\nLoading ${megabytes} MB into ${shares.length} table(s)`);
       await grow(source, shares, sizes[at - 1] ?? 0, megabytes);
       await source.archive();
-      let { id } = await source.backUp(randomUUID());
+      let { id } = (await task({ root: CURRENT_ROOT, task: 'backup', id: randomUUID() })).result;
       const rows = megabytes * shares[0] * ROWS_PER_MEGABYTE;
       for (let pair = 0; pair < Number(values.pairs); pair += 1)
         for (const tree of pair % 2 === 0 ? trees : trees.toReversed()) {
