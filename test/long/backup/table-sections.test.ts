@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fingerprintData, openReader, readTables, withSessions } from '@radondb/mysql/rows';
+import { RowHash } from '../../../lib/mysql/src/rows/row-hash.ts';
 import { divideTable } from '../../../lib/mysql/src/rows/table-sections.ts';
 import { findRealMysqld, NEVER, openMysqldSandbox } from '../../support/mysql/mysqld-sandbox.ts';
 import { testSeed } from '../../support/seed.ts';
@@ -23,6 +24,16 @@ const KEYS = [
   ['VARCHAR(20) CHARSET utf16', `LEFT(${digest}, 9)`, null],
   ['DATETIME', "'2020-01-01' + INTERVAL i DAY", false],
 ];
+/** Each row of the product must get its own hash, although many look alike when they are joined. */
+const LOOKALIKES = [
+  ['VARCHAR(9) COLLATE utf8mb4_general_ci', "NULL, '', 'N', '-1', ',', '0,', 'é', 'É', 'e', '語'"],
+  ['VARCHAR(9) CHARSET latin1', "NULL, '', ' ', '-1', ',', 'é'"],
+  ['CHAR(9) CHARSET utf16', "NULL, '', '語', '誤'"],
+  ['BIGINT UNSIGNED', 'NULL, 0, 18446744073709551614, 18446744073709551615'],
+  ['DECIMAL(65, 30)', 'NULL, 1, 1.000000000000000000000000000001'],
+  ['TIMESTAMP(6)', "NULL, '2020-01-01', '2020-01-01 00:00:00.000001'"],
+  ['VARCHAR(9) COLLATE utf8mb4_bin', "NULL, 'a'"],
+].map(([type, values]) => ({ type, values: values.split(', ') }));
 
 test('the sections of a table', { skip: found.reason ?? false }, async (t) => {
   const sandbox = await openMysqldSandbox(found.installation);
@@ -69,5 +80,20 @@ test('the sections of a table', { skip: found.reason ?? false }, async (t) => {
     await write('DELETE FROM shop.t0 WHERE b = 250');
     assert.deepEqual(await read(journal), whole, 'a finished section is not read again');
     assert.equal((await read()).rows, whole.rows - 1);
+
+    const lists = LOOKALIKES.map(
+      ({ values }, at) => `(VALUES ${values.map((it) => `ROW(${it})`)}) v${at}`,
+    );
+    await write(
+      `CREATE TABLE shop.alike (${LOOKALIKES.map(({ type }, at) => `c${at} ${type}`)})`,
+      `INSERT INTO shop.alike SELECT * FROM ${lists}`,
+    );
+    const alike = (await readTables(reader)).find(({ name }) => name === 'alike');
+    const query = new RowHash(alike, { hasMysql57: false }).total('shop.alike');
+    const distinct = await reader.value(query.replace('COUNT(*), SUM(', 'COUNT(DISTINCT '));
+    assert.equal(
+      Number(distinct),
+      LOOKALIKES.reduce((count, { values }) => count * values.length, 1),
+    );
   });
 });

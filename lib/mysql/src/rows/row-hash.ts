@@ -4,6 +4,8 @@ import { quoteName } from '../sql/names.ts';
 import type { Column, Table } from './catalog.ts';
 
 const LARGE = /blob$|text$|^geom|point$|linestring$|polygon$|^vector$/;
+const WITHOUT_COMMAS = /^((tiny|small|medium|big)?int|decimal|year|date|datetime|time|timestamp)$/;
+const STRING = /^(var)?(char|binary)$/;
 /** A range with more rows than this is narrowed down to groups of rows instead of single rows. */
 const MAX_SINGLE_ROWS = 50_000;
 const GROUPS = 32_768;
@@ -22,9 +24,10 @@ export class RowHash {
 
   constructor({ columns, primaryKey }: Table, { hasMysql57, ignoresJsonTypes }: HashOptions) {
     const cells = (of: readonly Column[]): string[] =>
-      of.map((it) => cell(quoteName(it.name), it.type, hasMysql57));
+      of.map((it) => flatCell(quoteName(it.name), it.type, hasMysql57));
+    // Unlike a literal, the cast outranks the collations of columns, so nothing is converted.
     const text = (of: readonly string[]): string =>
-      `CONCAT_WS(',', _binary '', ${of.join(', ') || "''"})`;
+      `CONCAT_WS(',', CAST('' AS BINARY), ${of.join(', ') || "''"})`;
     const stored = columns.filter(({ generated }) => generated !== 'virtual');
     const key = primaryKey.map(({ column }) => column);
     const types = stored
@@ -72,6 +75,16 @@ export function exactHash(
     return values.map((value) => cell(value, type, false)).join(', ');
   });
   return `SHA2(CONCAT_WS(',', ${["_binary ''", ...cells].join(', ')}), 256)`;
+}
+
+/**
+ * Like `cell`, but the common types need no CONCAT and CAST, which cost more than the hash.
+ * CONCAT_WS skips a string that is NULL, and the length before it says so.
+ */
+function flatCell(column: string, type: string, hasMysql57: boolean): string {
+  if (hasMysql57) return cell(column, type, true);
+  if (WITHOUT_COMMAS.test(type)) return `IFNULL(${column}, 'N')`;
+  return STRING.test(type) ? `IFNULL(LENGTH(${column}), -1), ${column}` : cell(column, type, false);
 }
 
 /**
