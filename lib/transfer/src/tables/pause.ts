@@ -3,6 +3,8 @@ import { count } from '@radondb/runtime';
 
 /** A shorter pause needs no confirmation. */
 const LONG_PAUSE_MS = 5_000;
+/** Under LOCK TABLES, moving a table takes one to two times as long as creating it. */
+const CREATIONS_PER_MOVE = 1.5;
 const START = 'The swap will block reads and writes of the tables';
 
 export interface SwapWork {
@@ -24,7 +26,7 @@ export function describePause(work: SwapWork): string[] {
   if (replaced + crossingKeys === 0) return [];
   const statements = triggers.dropped + triggers.created;
   const pauseMs =
-    (creationMs / tables) * (tables + replaced + 2 * crossingKeys) +
+    (creationMs / tables) * CREATIONS_PER_MOVE * (tables + replaced + 2 * crossingKeys) +
     (trialMs / (2 * triggers.created || 1)) * statements;
   if (pauseMs < LONG_PAUSE_MS) return [];
   return [
