@@ -102,9 +102,9 @@ export function singleRowsScript(file: string, count: number): Promise<void> {
 
 /** Many statements between two delimiters, which the client sends as one. */
 export function blockScript(file: string, count: number): Promise<void> {
-  const inserts = times(count, (at) => `INSERT INTO t0 (note) VALUES ('${at}')`);
-  const block = `DELIMITER //\n${inserts.join(';\n')}//\nDELIMITER ;`;
-  return writeFile(file, `${table('t0')};\nBEGIN;\n${block}\nCOMMIT;\n`);
+  const updates = times(count, (at) => `UPDATE t0 SET note = '${at}' WHERE id = 1`);
+  const block = `DELIMITER //\n${updates.join(';\n')}//\nDELIMITER ;`;
+  return writeFile(file, `${table('t0')};\n${insert('t0')};\nBEGIN;\n${block}\nCOMMIT;\n`);
 }
 
 /** A manifest of RadonDB with this many keys in one map. */

@@ -1,7 +1,7 @@
 /** Times every feature that handles data at a usual size and at ten times that. See README.md. */
 import assert from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
-import { parseArgs } from 'node:util';
+import { inspect, parseArgs } from 'node:util';
 import { findRealMysqld } from '../../test/support/mysql/mysqld-sandbox.ts';
 import { BACKUP_ROWS } from './backup-rows.ts';
 import { Bench, type Row } from './bench.ts';
@@ -51,7 +51,7 @@ async function measure(bench: Bench, row: Row, size: number): Promise<Point> {
       runs[side].push(usage);
       print(`${row.name} ${size}, ${side}: ${describeUsage(usage)}`);
     }
-  return { size, ours: median(runs.ours)!, plain: median(runs.plain) };
+  return { size, ours: median(runs.ours), plain: median(runs.plain) };
 }
 
 await using bench = new Bench({ ...defaultInputs, ...replaced }, found.installation);
@@ -65,7 +65,7 @@ for (const row of ROWS.filter(({ name }) => patterns.some((it) => name.startsWit
     results.push({ ...row, points });
   } catch (error) {
     process.exitCode = 1;
-    console.error(`${row.name} has FAILED:`, error);
+    print(`${row.name} has FAILED: ${inspect(error)}`);
   }
 print(`\n${ranking(results)}\n`);
 for (const [name, { residentMiB, privateMiB }] of bench.meter.workers)

@@ -37,7 +37,7 @@ export async function run(script: string, args: readonly string[]): Promise<Comm
   const shell = ['bash', '-o', 'pipefail', '-c', script, 'bash', ...args];
   const { code, out, err } = await finish(spawn('time', ['-f', 'usage %U %S %M', ...shell]), '');
   assert.equal(code, 0, `${args.join(' ')}: ${out.slice(-1_000)}${err.slice(-2_000)}`);
-  const [user, system, kib] = /usage (\S+) (\S+) (\d+)\n$/.exec(err)!.slice(1).map(Number);
+  const [user, system, kib] = err.trimEnd().split(' ').slice(-3).map(Number);
   return { out, err, cpuSeconds: user + system, peakMiB: kib / 1024 };
 }
 
@@ -81,7 +81,11 @@ export class Meter {
 
   #sample() {
     return readdirSync('/proc').flatMap((pid) => {
-      const fields = /^\d+$/.test(pid) ? readProc(pid, 'stat').split(') ').at(-1)!.split(' ') : [];
+      const fields = /^\d+$/.test(pid)
+        ? readProc(pid, 'stat')
+            .replace(/^.*\) /s, '')
+            .split(' ')
+        : [];
       const watched = fields.length > 12 ? this.#watch(pid, fields[1]) : undefined;
       if (watched === undefined) return [];
       const moreTicks = Number(fields[11]) + Number(fields[12]) - watched.ticks;

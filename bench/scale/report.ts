@@ -29,7 +29,7 @@ export function median(runs: readonly Usage[]): Usage | undefined {
 }
 
 export function flagsOf({ points, isStreaming }: Result): string[] {
-  const [small, large] = [points[0], points.at(-1)!];
+  const [small, large] = [points[0], points.at(-1)];
   const growth = (side: 'ours' | 'plain', key: keyof Usage): number =>
     large[side]?.[key] / small[side]?.[key];
   const cpu = Math.max(growth('ours', 'cpuSeconds'), growth('ours', 'ownCpuSeconds'));
@@ -55,7 +55,7 @@ export function describeUsage(usage: Usage | undefined): string {
 export function ranking(results: readonly Result[]): string {
   const lines = results
     .map((it) => {
-      const [small, large] = [it.points[0], it.points.at(-1)!];
+      const [small, large] = [it.points[0], it.points.at(-1)];
       const gap = large.plain ? large.ours.seconds / large.plain.seconds : 0;
       const growth = (large.ours.cpuSeconds / small.ours.cpuSeconds).toFixed(1);
       const flags = flagsOf(it);

@@ -215,10 +215,10 @@ describe('the triggers of a restored table', () => {
   const namesOf = (triggers, table) =>
     triggers.filter((it) => it.table === table).map(({ name }) => name);
 
-  it('keep their order, and a later one precedes the restored one that it precedes now', () => {
+  it('keep their order, and a later one precedes the restored one that it precedes now', async () => {
     const all = Array.from({ length: 12 }, (_, at) => on(`t${at % 3}`, `g${at}`));
     const some = fc.shuffledSubarray(all);
-    fc.assert(
+    await fc.assert(
       fc.property(some, some, (restored, current) => {
         const expected = [...restored];
         for (const [at, it] of current.entries()) {

@@ -1,9 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { isRecord } from '@radondb/api';
+import { parseYamlValue } from '@radondb/kube/yaml';
 import { DataRefusedError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
-import { parseYamlValue } from '@radondb/kube/yaml';
 import { stringify } from 'yaml';
 import { clusterLayout, type DataFolderLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseYamlDocuments, parseYamlValue } from '@radondb/kube/yaml';
 import * as fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
-import { parseYamlDocuments, parseYamlValue } from '../src/yaml.ts';
 
-test('duplicate keys are found where the library finds them', () => {
+test('duplicate keys are found where the library finds them', async () => {
   const key = fc.constantFrom('a', '"a"', 'b', '1', '"1"', '0x1', 'null', '~', '[a]');
   const flow = fc.array(key, { maxLength: 3 }).map((keys) => `{${keys.map((it) => `${it}: 1`)}}`);
   const line = fc.oneof(
@@ -13,7 +13,7 @@ test('duplicate keys are found where the library finds them', () => {
   );
   const places = (documents) =>
     documents.map(({ errors }) => errors.map(({ code, linePos }) => [code, linePos[0]]));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), (lines) => {
       const text = lines.join('\n');
       const expected = places(parseAllDocuments(text, { merge: true }));
