@@ -14,7 +14,8 @@ export function withRun(
   const updatedAt = new Date(run.finishedAtMs).toISOString();
   // A comparison of the sites says nothing about the members of this one.
   const isOfMembers = run.activeSite === undefined;
-  const isComplete = run.only === undefined && run.members.every((it) => it.comparison);
+  const reachedAll = run.members.length > 0 && run.members.every((it) => it.comparison);
+  const isComplete = run.only === undefined && reachedAll;
   const comparedAt = isOfMembers && isComplete ? updatedAt : before?.comparedAt;
   const found = run.members.flatMap(({ member, comparison }) =>
     (comparison?.differences ?? []).map(({ name: object, detail, generatedOnly }) => ({

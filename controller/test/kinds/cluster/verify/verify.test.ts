@@ -84,6 +84,14 @@ test('a comparison shows its progress, and equal members make the condition true
   assert.equal(state(), 'True RowsEqual');
 });
 
+test('a comparison that has only delayed readers to compare says nothing about the rows', async () => {
+  const { world, finish, request, state } = await comparing();
+  await request('a');
+  await finish({});
+  assert.equal(operations(world)[0].state, 'Refused');
+  assert.deepEqual([state(), statusOf(world).verify.comparedAt], [undefined, undefined]);
+});
+
 test('a difference is reported once with the rebuild command, and stays until the rebuild', async () => {
   const { world, finish, request, state } = await comparing();
   await request('a');
