@@ -43,7 +43,9 @@ export function withSizeCorrected(seen: BackupObservation, claim?: KubeObject): 
   const { reason = 'JobFailed', message = (verification ?? proof)?.message } = result.failure ?? {};
   const lacksRoom =
     reason === 'JobFailed' ? NO_ROOM.test(message ?? '') : reason === 'VolumeTooSmall';
-  if (!lacksRoom && reason !== BACKUP_REASONS.jobNotStarted) return seen;
+  // A pod that waits for a node, or for free storage, would fit even less with a larger volume.
+  const isUnbound = recordOf(claim['status'])['phase'] !== 'Bound' && /volume/i.test(message ?? '');
+  if (!lacksRoom && !(reason === BACKUP_REASONS.jobNotStarted && isUnbound)) return seen;
   const failure = {
     reason: lacksRoom ? 'JobFailed' : reason,
     message: `The next attempt gets a volume of ${size}. ${message}`,

@@ -87,15 +87,24 @@ describe('the volume of a Job', () => {
     assert.equal(conditionsOf(world.backup('a')).Ready, 'False VolumeTooSmall');
   });
 
-  it("gets a member's size if its provider refuses a smaller one", async () => {
-    await using world = await aWorld('1Gi');
-    await world.addBackup('a');
-    for (const minutes of [31, 1]) {
-      world.nowMs += minutes * 60_000;
-      await world.settle();
-    }
-    assert.equal(sizeOf(world, 'a'), '1000Gi');
-  });
+  for (const [message, phase, expected] of [
+    ['pod has unbound immediate PersistentVolumeClaims', 'Pending', '1000Gi'],
+    ['running PreBind plugin "VolumeBinding": binding volumes: timed out', 'Pending', '1000Gi'],
+    ['3 Insufficient memory', 'Pending', '20Gi'],
+    ['3 node(s) did not have enough free storage', 'Pending', '20Gi'],
+    ['1 Insufficient memory, 2 node(s) had volume node affinity conflict', 'Bound', '20Gi'],
+  ])
+    it(`has ${expected} after its pod has waited with "${message}"`, async () => {
+      await using world = await aWorld('1Gi');
+      await world.addBackup('a');
+      await world.setStatus(CLAIMS, claimOf(world, 'a').metadata, { phase });
+      await world.setContainer('a', { waiting: { message } });
+      for (const minutes of [31, 1]) {
+        world.nowMs += minutes * 60_000;
+        await world.settle();
+      }
+      assert.deepEqual([world.backup('a').status.jobs, sizeOf(world, 'a')], [2, expected]);
+    });
 
   const verdict = (outcome, message) => ({ verification: { outcome, message, at: 'now' } });
   for (const result of [
