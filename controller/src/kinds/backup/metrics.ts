@@ -8,6 +8,7 @@ import type { Sources } from '../../sources.ts';
 import { clusterKeys } from '../cluster-kind.ts';
 import { backupsOf, clusterKeyOf, isSnapshot, type StoredBackup } from '../stored-backups.ts';
 import { isFailure } from './outcome.ts';
+import { isNeverVerified } from './postponed.ts';
 import { openFailure, proofDeadlineMs } from './proof-status.ts';
 import { currentBackups, inCurrentTimeline, maxAgeMs, newestUsable } from './protection.ts';
 import { retentionProblems } from './retention-applied.ts';
@@ -123,6 +124,8 @@ function valuesOf(caches: Caches, key: string): Values | null {
     duration: seconds(newest?.completedAt) - seconds(newest?.startedAt),
     retention: retentionProblems(current, cluster.object.status).length,
     failed: Number(methods.some((of) => of.findLast((it) => it?.completedAt)?.failure)),
-    unverified: Number(outcomes.some((it) => isFailure(it) || it === 'Incomplete')),
+    unverified: Number(
+      outcomes.some((it) => isFailure(it) || it === 'Incomplete') || isNeverVerified(current),
+    ),
   };
 }

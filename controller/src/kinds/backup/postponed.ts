@@ -19,6 +19,17 @@ export function firstInLine(waiting: readonly StoredBackup[]): StoredBackup | un
   return waiting.slice(-CANDIDATES).find(isUnderWay) ?? waiting.at(-1);
 }
 
+/** Whether backups follow each other so closely that none of the latest has been verified. */
+export function isNeverVerified(all: readonly StoredBackup[]): boolean {
+  const stored = all.filter(({ spec, status }) => spec.verify !== false && status?.id);
+  const latest = stored.slice(-CANDIDATES - 1).map(({ status }) => status);
+  return (
+    latest.length > CANDIDATES &&
+    latest.every((it) => it?.verification === undefined) &&
+    latest.some((it) => it?.postponed !== undefined)
+  );
+}
+
 /** The condition exists while a check has had to stop, and the next scheduled backup has started. */
 export function checksOnSchedule(all: readonly StoredBackup[], proves: boolean): ConditionDraft[] {
   const tasks: unknown[] = proves ? ['verify', 'prove'] : ['verify'];

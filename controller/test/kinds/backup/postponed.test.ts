@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { JOBS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
+import { BACKUPS, JOBS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
+import { Registry } from 'prom-client';
 import { ClusterBackups } from '../../../src/kinds/backup/cluster-backups.ts';
+import { registerBackupMetrics } from '../../../src/kinds/backup/metrics.ts';
 import { taskOf as pendingTaskOf } from '../../../src/kinds/stored-backups.ts';
 import { BackupWorld } from './world.ts';
 
@@ -19,6 +21,16 @@ async function pass(world, name, ms) {
 async function problemOf(world) {
   const { conditions } = new ClusterBackups(await world.deps()).withCondition('shop/demo', {});
   return conditions.find(({ type }) => type === 'ChecksOnSchedule')?.message;
+}
+
+async function raisesAlert(world) {
+  const [registry, { backups }] = [new Registry(), await world.deps()];
+  const of = (resource) => ({
+    store: resource === BACKUPS ? backups : new Set(['shop/demo']),
+    onEvent: () => {},
+  });
+  registerBackupMetrics(registry, { of, read: world.read, hasSynced: true });
+  return /^radondb_backup_verification_failed\S* 1$/m.test(await registry.metrics());
 }
 
 /** Backup `a` has taken two hours, and its verification has started. */
@@ -59,6 +71,21 @@ describe('a long verification', () => {
       const { status } = world.backup(name);
       assert.deepEqual([status.verification.outcome, status.postponed], ['Verified', undefined]);
     }
+  });
+
+  it('raises the alert if none finishes between the backups', async () => {
+    await using world = await verifying();
+    const verified = async () => (await world.names()).find((it) => taskOf(world, it) === 'verify');
+    const alerts = [];
+    for (const name of 'bcde') {
+      await pass(world, await verified(), HOUR);
+      await world.addBackup(name, {}, NIGHTLY);
+      await world.finish(name);
+      await pass(world, name, MINUTE);
+      alerts.push(await raisesAlert(world));
+    }
+    await world.finish(await verified());
+    assert.deepEqual([...alerts, await raisesAlert(world)], [false, false, true, true, false]);
   });
 
   it('does not hold up its schedule, and gets a minute', async () => {
