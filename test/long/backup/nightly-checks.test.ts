@@ -67,6 +67,8 @@ describe('the checks of two backups of 0.6.0', { skip: found.reason ?? false }, 
     assert.equal(outcome, 'Failed', message);
     assert.match(message, /CHECK TABLE .*`secret_0`/);
     assert.deepEqual(await marksOf(manifest), []);
+    const { failure } = await readBackup(source.store, manifest.timeline, manifest.id);
+    assert.doesNotMatch(failure, /secret_/);
     await removeBackup(source.job, manifest.id);
   }
 

@@ -25,6 +25,10 @@ export async function encrypterFor(recipients: readonly string[]): Promise<Encry
   return encrypter;
 }
 
+export async function recipientOf(identity: string): Promise<string> {
+  return await (await import('age-encryption')).identityToRecipient(identity);
+}
+
 export async function* encrypt(content: Chunks, recipients: readonly string[]): Chunks {
   const encrypter = await encrypterFor(recipients);
   yield* await encrypter.encrypt(ReadableStream.from(content));

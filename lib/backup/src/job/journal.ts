@@ -3,6 +3,7 @@ import { json } from 'node:stream/consumers';
 import { type BackupManifest, backupFolder, dataObjectsOf } from '@radondb/api/backup';
 import { timeoutSignal } from '@radondb/runtime';
 import { decodeObject, encodeObject } from '../backups/codec.ts';
+import { recipientOf } from '../backups/encryption.ts';
 import { digestOf } from '../backups/records.ts';
 import { mayContinue } from './failure.ts';
 import type { Job } from './job.ts';
@@ -26,7 +27,8 @@ export async function withJournal<T>(
 ): Promise<T> {
   const folder = backupFolder(timeline, backups[0].id);
   const prefix = `${folder}checked-${task}-1-${digestOfObjects(backups)}-`;
-  const recipients = backups.flatMap(({ data }) => data.recipients);
+  // The archive can be encrypted even if the backups are not, and its replay adds tables.
+  const recipients = await Promise.all(identities.slice(0, 1).map(recipientOf));
   const journal = new Map<string, string>();
   const keys: string[] = [];
   for await (const { key } of store.list(folder, { signal })) {

@@ -42,6 +42,7 @@ export const OF_THE_BACKUP = [
   'MYSQL_STATEMENT',
 ];
 export const OF_THE_ARCHIVE = ['ReplayFailed', 'ArchiveDamaged', 'ARCHIVE_DAMAGED'];
+const WITHOUT_NAMES = 'MySQL could not open or check the data. Verify the backup to see the cause';
 
 interface Options {
   readonly place: Workplace;
@@ -55,9 +56,10 @@ export async function verifyBackup(
   { keyDir, ...options }: Options & { readonly keyDir: string | undefined },
 ): Promise<Verification> {
   const { store, timeline, signal } = job;
+  let identities: readonly string[] = [];
   try {
     const backup = await readBackup(store, timeline, id, { signal });
-    const identities = await readIdentities(keyDir);
+    identities = await readIdentities(keyDir);
     return await withHold(store, backup.manifest, () => check(job, backup, options, identities));
   } catch (error) {
     signal.throwIfAborted();
@@ -74,7 +76,10 @@ export async function verifyBackup(
     // B8: retention must not rely on a damaged backup. The verdict is reported even if this fails.
     const verified = backupFolder(timeline, id) + BACKUP_FILES.verified;
     if (code === 'BackupDamaged') await store.delete(verified, { signal }).catch(() => {});
-    await markFailed(store, { timeline, id }, shortened(message), { signal }).catch(() => {});
+    // The record is not encrypted. Unlike an error of the download, one of MySQL can name tables.
+    const mayStore = identities.length === 0 || message.startsWith(`Backup ${id}`);
+    const recorded = mayStore ? shortened(message) : WITHOUT_NAMES;
+    await markFailed(store, { timeline, id }, recorded, { signal }).catch(() => {});
     return verdict('Failed', message);
   }
 }
