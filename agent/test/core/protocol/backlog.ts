@@ -58,6 +58,8 @@ export function backlogHealthOf(world: ProtocolWorld, node: Node): Partial<Membe
   const expectsMs = stalledMs > 0 ? (backlog.replicas.get(node)?.expectsMs ?? 0) : 0;
   return {
     ...always,
+    // An elected member reports "applying the relay log" as long work (election/promote.ts).
+    ...(node.job?.kind === 'promote' && stalledMs > 0 && { working: true }),
     executed: formatGtidSet(mysql.executed),
     retrieved: formatGtidSet(mysql.retrieved),
     backlog: {
@@ -69,7 +71,7 @@ export function backlogHealthOf(world: ProtocolWorld, node: Node): Partial<Membe
 }
 
 /** Returns a function that records the further failures in `backlog`. Call it after each step. */
-export function watchRestarts(backlog: Backlog): () => void {
+export function watchRestarts(world: ProtocolWorld, backlog: Backlog): () => void {
   const { primary, replicas } = backlog;
   const { generation, unfinishedStarts } = primary.mysql;
   return () => {
@@ -77,7 +79,11 @@ export function watchRestarts(backlog: Backlog): () => void {
     const needsClone = memory.reseed !== null && !memory.mayRewind && job?.kind !== 'rewind';
     const diedInRecovery = mysql.unfinishedStarts > unfinishedStarts;
     backlog.hasFailedAgain ||= mysql.generation > generation + 1 || needsClone || diedInRecovery;
-    backlog.wasOvertakenLate ||= [...replicas.keys()].some((it) => !it.mysql.up);
+    const { revoke, lineage } = world.truth;
+    const overtaken = revoke?.faster && lineage.find(({ epoch }) => epoch === backlog.epoch + 1);
+    backlog.wasOvertakenLate ||= [...replicas.keys()].some(
+      (it) => it.name === overtaken?.primary && !it.mysql.up && !isInStatement(world, it),
+    );
   };
 }
 

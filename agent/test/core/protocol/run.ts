@@ -169,7 +169,7 @@ class Run {
   #injectBacklogs(): void {
     const world = this.#world;
     const backlog = this.#crashBehindBacklog();
-    const observe = watchRestarts(backlog);
+    const observe = watchRestarts(world, backlog);
     this.#until(world.now + RECOVERY_MS, () => {
       observe();
       return world.truth.epoch > backlog.epoch && world.truth.phase === 'open';
