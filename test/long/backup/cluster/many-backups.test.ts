@@ -11,6 +11,19 @@ import { eventually } from '../../../support/wait.ts';
 const ORIGIN = 'radondb.com/origin';
 const COUNT = Number(process.env['ADOPTED_BACKUPS'] ?? 200);
 
+function controlPlaneOf(runtime) {
+  const { pid } = JSON.parse(readFileSync(join(runtime.data, 'lock'), 'utf8'));
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ');
+  return children.find((it) => readFileSync(`/proc/${it}/cmdline`, 'utf8').includes('--manifests'));
+}
+
+function usageOf(pid) {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
+  const [, peakKiB] = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
+  const cpuSeconds = (Number(fields[11]) + Number(fields[12])) / 100;
+  return { cpuSeconds, peakMiB: Math.round(peakKiB / 1_024) };
+}
+
 test('a few Jobs adopt many Backups, and find those that are lost', async (t) => {
   const runtime = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   t.after(() => runtime.close());
@@ -29,7 +42,8 @@ test('a few Jobs adopt many Backups, and find those that are lost', async (t) =>
   const isLost = (n: number): boolean => n % 10 === 9;
   const idOf = (n: number): string => `20260101T000000Z-${String(n).padStart(8, '0')}`;
 
-  const startedMs = performance.now();
+  const pid = controlPlaneOf(runtime);
+  const [startedMs, before] = [performance.now(), usageOf(pid)];
   for (let n = 0; n < COUNT; n += 1) {
     const [id, name, uid] = [idOf(n), `old-${n}`, `uid-${n}`];
     const folder = join(dirname(file), '..', id);
@@ -55,7 +69,11 @@ test('a few Jobs adopt many Backups, and find those that are lost', async (t) =>
   });
   const jobs = backups.reduce((sum, it) => sum + (it.status.jobs ?? 0), 0);
   const seconds = Math.round((performance.now() - startedMs) / 1_000);
+  const after = usageOf(pid);
   t.diagnostic(`${COUNT} Backups: ${jobs} Jobs, ${seconds} s`);
+  t.diagnostic(
+    `control plane: ${Math.round(after.cpuSeconds - before.cpuSeconds)} CPU seconds, peak from ${before.peakMiB} to ${after.peakMiB} MiB`,
+  );
   assert.ok(jobs <= 3 + COUNT / 20, `${jobs} Jobs`);
   for (const backup of backups) {
     const n = Number(backup.metadata.name.slice('old-'.length));

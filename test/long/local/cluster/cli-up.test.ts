@@ -124,7 +124,7 @@ test('logs can be read', async () => {
   assert.match(out, /^\d{4}-\d\d-\d\dT[\d:.]+Z demo-\d (info|warn|error) /m);
 });
 
-test('a SIGKILLed local runtime leaves nothing behind, and the next up goes on with the data', async () => {
+test('a SIGKILLed local runtime leaves nothing behind, and the next up reuses the data', async () => {
   const { pid } = JSON.parse(readFileSync(join(data, 'lock'), 'utf8'));
   process.kill(pid, 'SIGKILL');
   await eventually('everything gone', async () => processes().length === 0, 10_000);
