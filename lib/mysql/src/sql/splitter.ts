@@ -8,6 +8,7 @@ import {
   endOfQuoted,
   isDoubleByte,
 } from './lexis.ts';
+import { tokenize } from './tokens.ts';
 
 /** A statement without its delimiter, or a comment between statements. */
 export interface Piece {
@@ -15,6 +16,8 @@ export interface Piece {
   readonly text: string;
   /** Where it starts, counted from 1. */
   readonly line: number;
+  /** Its delimiter is not a semicolon, so it may contain several statements. */
+  readonly isBlock?: boolean;
 }
 
 const MAX_DELIMITER = 32;
@@ -68,9 +71,9 @@ export class Splitter {
       if (BLANK.lastIndex > 0) this.#take(BLANK.lastIndex);
       if (this.#text === '') return null;
       DELIMITER_COMMAND.lastIndex = 0;
-      if (!DELIMITER_COMMAND.test(this.#text)) return this.#piece(dialect) ?? this.#wait();
+      if (!DELIMITER_COMMAND.test(this.#text)) return this.#piece(dialect) ?? this.#wait(dialect);
       const end = endOfLine(this.#text, 0);
-      if (end < 0) return this.#wait();
+      if (end < 0) return this.#wait(dialect);
       this.#delimiter = parseDelimiter(this.#text.slice(0, end), this.#line);
       this.#take(end);
     }
@@ -85,9 +88,9 @@ export class Splitter {
     if (comment > 0) return { kind: 'comment', text: this.#take(comment), line };
     const end = this.#findDelimiter(dialect);
     if (end < 0) return null;
-    if (end > this.#maxBytes) throw this.#tooLong();
+    if (end > this.#maxBytes) throw this.#unclosedQuote(end, dialect) ?? this.#tooLong();
     const statement = this.#take(end + this.#delimiter.length).slice(0, end);
-    return { kind: 'statement', text: statement, line };
+    return { kind: 'statement', text: statement, line, isBlock: this.#delimiter !== ';' };
   }
 
   #findDelimiter(dialect: Dialect): number {
@@ -113,9 +116,12 @@ export class Splitter {
     if (found === '\\') {
       if (at + 1 === text.length) return -1;
       if (text[at + 1] === 'N') return at + 2;
-      throw new InputError(
-        `${JSON.stringify(text.slice(at, at + 2)).replace('\\\\', '\\')} is a command of the mysql client, and import never runs client commands. Remove it from the file.`,
-        this.#line + countLines(text.slice(0, at)),
+      throw (
+        this.#unclosedQuote(at, dialect) ??
+        new InputError(
+          `${JSON.stringify(text.slice(at, at + 2)).replace('\\\\', '\\')} is a command of the mysql client, and import never runs client commands. Remove it from the file.`,
+          this.#line + countLines(text.slice(0, at)),
+        )
       );
     }
     const comment = endOfComment(text, at, dialect);
@@ -130,19 +136,34 @@ export class Splitter {
     return taken;
   }
 
-  #wait(): null {
+  #wait(dialect: Dialect): null {
     const { length } = this.#text;
     const limit = this.#maxBytes + LOOKAHEAD;
-    if (length > limit) throw this.#tooLong();
+    if (length > limit) throw this.#unclosedQuote(length, dialect) ?? this.#tooLong();
     if (this.#hasEnded) {
       rejectClientCommand(this.#text, this.#line);
-      throw new InputError(
-        `The input ends inside this statement, before its closing "${this.#delimiter}". The file is truncated, a quote is not closed, or the file is not SQL.`,
-        this.#line,
+      throw (
+        this.#unclosedQuote(length, dialect) ??
+        new InputError(
+          `The input ends inside this statement, before its closing "${this.#delimiter}". The file is truncated, a quote is not closed, or the file is not SQL.`,
+          this.#line,
+        )
       );
     }
     if (length > EAGER_BYTES) this.#awaitedLength = Math.min(2 * length, limit + 1);
     return null;
+  }
+
+  /** After a missing quote, the statements that follow are read as strings, and their strings as SQL. */
+  #unclosedQuote(end: number, dialect: Dialect): InputError | null {
+    const text = this.#text.slice(0, end);
+    const at = text.search(new RegExp(`${RegExp.escape(this.#delimiter)}\\r?\\n`));
+    const quoted = tokenize(text.slice(0, at + 1), dialect).find((token) => token.end > at);
+    if (quoted?.key !== '') return null;
+    return new InputError(
+      `It seems that a quote is not closed: the quoted text that starts in this line runs past a "${this.#delimiter}" at the end of a line.`,
+      this.#line + countLines(text.slice(0, quoted.start)),
+    );
   }
 
   #tooLong(): InputError {

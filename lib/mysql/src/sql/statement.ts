@@ -47,9 +47,13 @@ const ROW_VERBS = wordSet('INSERT REPLACE UPDATE DELETE TRUNCATE');
 const DEFINITION_VERBS = wordSet('CREATE ALTER DROP RENAME');
 const DATABASE_OPTIONS = wordSet('DEFAULT CHARACTER CHARSET COLLATE ENCRYPTION READ');
 
-export function readStatement(sql: string, dialect: Dialect): Statement {
+export function readStatement(
+  sql: string,
+  dialect: Dialect,
+  source: Iterable<Token> = tokenize(sql, dialect),
+): Statement {
   const tokens: Token[] = [];
-  for (const token of tokenize(sql, dialect)) {
+  for (const token of source) {
     tokens.push(token);
     if (tokens.length === INSERT_HEAD_TOKENS && isInsert(tokens[0]?.key)) break;
   }

@@ -22,7 +22,7 @@ export class OverwriteGuard {
   readonly dropped: ExistingObject[] = [];
   readonly #catalog: Catalog;
   readonly #overwrite: boolean;
-  readonly #doomed: readonly ExistingObject[];
+  #doomed: readonly ExistingObject[];
   readonly #refuse: (message: string) => void;
   /** What the dump has created; null once it has run something that could create anything. */
   #created: Set<string> | null = new Set();
@@ -73,6 +73,7 @@ export class OverwriteGuard {
     const children = this.#doomed.filter(
       (it) => it.hasForeignKeys && !existing.includes(it) && this.#catalog.find(it) !== undefined,
     );
+    this.#doomed = [];
     const dropped = [...children, ...existing];
     for (const object of dropped) this.#catalog.remove(object);
     this.dropped.push(...dropped);

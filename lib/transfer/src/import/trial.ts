@@ -41,6 +41,8 @@ const UNTRIED_VERBS = /^(INSERT|REPLACE|UPDATE|DELETE|SELECT|DO|CALL|COMMIT|STAR
 const LONGEST_STATEMENT = 1024 * 1024;
 /** Beyond this, nothing more is remembered, and ALTER TABLE is only parsed. */
 const MEMORY_BYTES = 16 * 1024 * 1024;
+/** Each ALTER TABLE repeats the earlier statements of its table. Beyond these, it is only parsed. */
+const REPEATED_STATEMENTS = 8;
 
 interface TrialTable {
   readonly statements: readonly string[];
@@ -150,7 +152,8 @@ export class Trial {
       for (const each of statements) error ??= await this.#attempt(each);
       await this.#attempt(`DROP TEMPORARY TABLE IF EXISTS ${TRIAL_TABLE}`);
     }
-    if (error === null && this.#hasRoomFor(sql)) this.#tables.set(key, { ...table, statements });
+    if (error === null && statements.length <= REPEATED_STATEMENTS && this.#hasRoomFor(sql))
+      this.#tables.set(key, { ...table, statements });
     const errno = error?.errno ?? 0;
     const counts = TABLE_ERRORS.has(errno) || (table.hasCharset && CHARSET_ERRORS.has(errno));
     return counts ? error : null;
