@@ -67,7 +67,7 @@ describe('the definers of an import', { skip: 'reason' in found && found.reason 
   for (const name of ['mysqldump-5.7', 'mysqldump-9.7', 'mariadb-dump-10.11'])
     it(`keeps an existing account in ${name}, and changes nothing else`, async () => {
       const dump = readFileSync(
-        new URL(`../../support/dumps/${name}.sql`, import.meta.url),
+        new URL(`../../support/migration/dumps/${name}.sql`, import.meta.url),
         'latin1',
       );
       await load(dump);

@@ -10,7 +10,8 @@ import { finish, openSingleServer, type SingleServer } from '../../support/mysql
 
 const mysqld = await findRealMysqld();
 const MAX_PACKET = 18 * 1024 * 1024;
-const fixture = (name) => readFileSync(new URL(`../../support/dumps/${name}.sql`, import.meta.url));
+const fixture = (name) =>
+  readFileSync(new URL(`../../support/migration/dumps/${name}.sql`, import.meta.url));
 const bytes = (text) => Buffer.from(text, 'latin1');
 const NOTE = 'DEFINER=`root`@`localhost` ENGINE=MyISAM;\r\nDELIMITER //\n\\! ls';
 
