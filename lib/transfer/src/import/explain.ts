@@ -7,11 +7,11 @@ import type { Importer } from './importer.ts';
 import { IncompleteError, RefusedFileError } from './problems.ts';
 
 export function describeProgress(importer: Importer, size: number | null): string {
-  const { phase, bytesRead, line, completedLine, report } = importer;
-  const share = size ? ` of ${formatBytes(size)} (${Math.floor((100 * bytesRead) / size)} %)` : '';
-  if (phase === 'checking') return `Checking the file: ${formatBytes(bytesRead)}${share}`;
+  const { phase, bytesDone, line, completedLine, report } = importer;
+  const share = size ? ` of ${formatBytes(size)} (${Math.floor((100 * bytesDone) / size)} %)` : '';
+  if (phase === 'checking') return `Checking the file: ${formatBytes(bytesDone)}${share}`;
   const table = report.lastTable === null ? '' : `, table ${quoteName(report.lastTable.name)}`;
-  return `Importing: ${formatBytes(bytesRead)}${share}, line ${line ?? completedLine}${table}`;
+  return `Importing: ${formatBytes(bytesDone)}${share}, line ${line ?? completedLine}${table}`;
 }
 
 /** Names the line, the cause, and what was loaded before it. */

@@ -51,7 +51,6 @@ const NON_UNIQUE_PARENT = 6124;
 export class Importer {
   readonly report = new Report();
   phase: 'checking' | 'loading' = 'checking';
-  bytesRead = 0;
   /** The first line of the statement in progress, or null between statements. */
   line: number | null = null;
   /** The first line of the last statement that was completed. */
@@ -61,6 +60,10 @@ export class Importer {
   readonly #source: Source;
   readonly #signal: AbortSignal;
   readonly #problems = new Problems();
+  #bytesRead = 0;
+  /** The length of the statements and comments that this pass has handled, and of all of them. */
+  #handled = 0;
+  #total = 0;
   #overwrites = false;
   #computed!: ComputedValues;
   /** Set during the first pass. */
@@ -79,6 +82,12 @@ export class Importer {
     return this.#source.size !== null;
   }
 
+  /** Reading runs far ahead of short statements, above all in a compressed file. */
+  get bytesDone(): number {
+    const { size } = this.#source;
+    return size === null || this.#total === 0 ? this.#bytesRead : (size * this.#handled) / this.#total;
+  }
+
   /**
    * No statement ever changes a table twice.
    *
@@ -90,6 +99,7 @@ export class Importer {
     this.#overwrites = options.overwrite;
     const doomed = this.hasFirstPass ? await this.#check(facts, options) : [];
     this.phase = 'loading';
+    [this.#total, this.#handled] = [this.#handled, 0];
     await this.#connection.run(ALLOW_ANY_PARENT_KEY);
     await this.#read(new Planner({ ...facts, ...options, doomed }), facts.maxStatementBytes);
     if (this.report.hasUncommittedRows)
@@ -151,14 +161,14 @@ export class Importer {
   }
 
   async *#countedBytes(): AsyncGenerator<Buffer> {
-    this.bytesRead = 0;
     for await (const chunk of this.#source.open(this.#signal)) {
-      this.bytesRead += chunk.length;
+      this.#bytesRead += chunk.length;
       yield chunk;
     }
   }
 
   async #handle(planner: Planner, piece: Piece, isUtf16: boolean): Promise<void> {
+    if (piece.kind === 'comment') this.#handled += piece.text.length;
     if (piece.text.startsWith(CHECKSUMS)) return await this.#compareStored(piece);
     if (piece.kind === 'comment') return planner.origin.readComment(piece.text, piece.line);
     for (let next: Piece | null = piece; next !== null;) {
@@ -166,6 +176,7 @@ export class Importer {
       rejectClientCommand(next.text, next.line);
       const { statement, rest } = firstStatement(next, planner.settings.dialect);
       if (statement.tokens.length > 0) await this.#take(planner, statement, next.line, isUtf16);
+      this.#handled += next.text.length - (rest?.text.length ?? 0);
       next = rest;
     }
   }
