@@ -85,7 +85,9 @@ export class Importer {
   /** Reading runs far ahead of short statements, above all in a compressed file. */
   get bytesDone(): number {
     const { size } = this.#source;
-    return size === null || this.#total === 0 ? this.#bytesRead : (size * this.#handled) / this.#total;
+    return size === null || this.#total === 0
+      ? this.#bytesRead
+      : (size * this.#handled) / this.#total;
   }
 
   /**
