@@ -54,6 +54,8 @@ export function mustYield(seen: BackupObservation): boolean {
 function isTurnToVerify(seen: BackupObservation): boolean {
   const backup = seen.backups.find((it) => taskOf(it) === 'backup' && !isSnapshot(it));
   if (backup && whyWait({ ...seen, backup, backups: [] }, 'backup') === null) return false;
+  // Stopping for another verification would only repeat the download.
+  if (secondsOfJob(seen.backup.status ?? {}, seen.nowMs) > 2 * GRACE_SECONDS) return true;
   const waiting = seen.backups.filter((it) => ['verify', 'postponed'].includes(taskOf(it) ?? ''));
   return (firstInLine(waiting) ?? seen.backup).metadata.uid === seen.backup.metadata.uid;
 }
@@ -116,7 +118,12 @@ function copiesData(backup: StoredBackup, task: BackupTask): boolean {
   return task === 'backup' && !isSnapshot(backup);
 }
 
-/** One Job runs per cluster, and backups start in the order of their creation. */
+/** The Job that completes a snapshot is short and has its own volume, so it stops no verification. */
+export function runsBeside(backup: StoredBackup, task: string, other: StoredBackup): boolean {
+  return task === 'backup' && isSnapshot(backup) && other.status?.job?.task === 'verify';
+}
+
+/** Otherwise one Job runs per cluster, and backups start in the order of their creation. */
 function whyWait(seen: BackupObservation, task: BackupTask): Verdict<string> | null {
   const { backup, backups, cluster, nowMs } = seen;
   const { name } = backup.spec.clusterRef;
@@ -131,7 +138,7 @@ function whyWait(seen: BackupObservation, task: BackupTask): Verdict<string> | n
   // A snapshot can take hours to become ready, and needs no Job until then.
   const isCopying = (it: StoredBackup): boolean => isUnfinished(it) && !isSnapshot(it);
   const ahead =
-    backups.filter(isOther).find(({ status }) => status?.job !== undefined) ??
+    backups.filter(isOther).find((it) => it.status?.job && !runsBeside(backup, task, it)) ??
     (copiesData(backup, task) ? backups.find(isCopying) : undefined);
   return ahead !== undefined && isOther(ahead) ? queuedAfter(ahead) : null;
 }

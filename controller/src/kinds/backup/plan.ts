@@ -19,7 +19,7 @@ import { housekeepingDueMs } from './housekeeping.ts';
 import type { JobInput } from './job.ts';
 import { jobRequest } from './job-request.ts';
 import { afterSearch, isSearchDue, isSearching } from './moved.ts';
-import { mustYield, planNextJob, queuedAfter } from './next-job.ts';
+import { mustYield, planNextJob, queuedAfter, runsBeside } from './next-job.ts';
 import type { BackupObservation } from './observation.ts';
 import { type BackupEvent, isLoss, type Outcome, outcomeOf, yielded } from './outcome.ts';
 import { proofTurn } from './proof.ts';
@@ -120,7 +120,9 @@ function concurrentStart(
   task: string,
 ): { readonly other: StoredBackup; readonly keepsJob: boolean } | null {
   if (!usesVolume(task)) return null;
-  const started = backups.filter(({ status }) => usesVolume(status?.job?.task));
+  const started = backups.filter(
+    (it) => usesVolume(it.status?.job?.task) && !runsBeside(backup, task, it),
+  );
   const other = started.find(({ metadata }) => metadata.uid !== backup.metadata.uid);
   return other === undefined ? null : { other, keepsJob: other !== started[0] };
 }

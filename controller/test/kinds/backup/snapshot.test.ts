@@ -65,6 +65,22 @@ async function after(world, ms) {
 }
 
 describe('a Backup with spec.snapshot', () => {
+  it('is completed beside a long verification, which keeps its Job', async () => {
+    await using world = await aWorld();
+    await world.addBackup('a');
+    await world.finish('a');
+    await world.setContainer('a', { running: {} });
+    await after(world, 300 * MINUTE);
+    const verifying = world.job('a').metadata.name;
+    await world.addBackup('b', { snapshot: {} });
+    await complete(world, 'b');
+    await after(world, 2 * MINUTE);
+    assert.notEqual(world.backup('b').status.id, undefined);
+    assert.deepEqual([world.job('a').metadata.name, world.job('b')], [verifying, undefined]);
+    await world.finish('a');
+    assert.equal(world.job('b').request.task.kind, 'verify');
+  });
+
   it("takes one snapshot of the donor's claim, wherever the controller is killed", async () => {
     await forEachCrashPoint(async (wrap) => {
       await using world = await aWorld();
