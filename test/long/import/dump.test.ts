@@ -219,6 +219,37 @@ describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
     assert.ok(!out.includes('Dump completed'));
   });
 
+  it('needs a small multiple of the largest value in memory, whatever that contains', async () => {
+    // The server sends a row of this size in two packets.
+    const size = 18_000_000;
+    const values = {
+      small: ['LONGBLOB', "REPEAT('x', 2e6)", `_binary '${'x'.repeat(2e6)}'`],
+      zeros: ['LONGBLOB', `REPEAT(X'00', ${size})`, `_binary '${'\\0'.repeat(size)}'`],
+      quotes: ['LONGTEXT', `REPEAT(X'275c', ${size / 2})`, `'${"\\'\\\\".repeat(size / 2)}'`],
+      lines: ['LONGTEXT', `REPEAT('漢\\n', ${size / 4})`, `'${'漢\\n'.repeat(size / 4)}'`],
+      document: ['JSON', `JSON_QUOTE(REPEAT('''', ${size}))`, `'"${"\\'".repeat(size)}"'`],
+    };
+    await run('CREATE DATABASE large');
+    let usual = 0;
+    for (const [table, [type, value, literal]] of Object.entries(values)) {
+      await run(`CREATE TABLE large.${table} (v ${type})`);
+      await run(`INSERT INTO large.${table} VALUES (${value})`);
+      const child = server.start('dump', 'demo', `large.${table}`);
+      let [peak, received] = [0, 0];
+      // The command cannot end while more of its output is left than a pipe holds.
+      child.stdout.on('data', (chunk) => {
+        received += chunk.length;
+        if (received > literal.length - 1e6) return;
+        peak = 1024 * /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))[1];
+      });
+      const { out } = await finish(child, '');
+      assert.ok(out.endsWith(`VALUES\n(${literal});\n\n-- Dump completed\n`), table);
+      usual ||= peak;
+      assert.ok(peak - usual < 10 * size, `${table} took ${peak - usual} bytes more`);
+    }
+    await run('DROP DATABASE large');
+  });
+
   it('fails when its reader goes away', async () => {
     const child = server.start('dump', 'demo', 'busy');
     await once(child.stdout, 'data');

@@ -5,10 +5,12 @@ import { Readable } from 'node:stream';
 import mysql, {
   type Connection,
   type FieldPacket,
+  type Query,
   type QueryError,
   type ResultSetHeader,
 } from 'mysql2';
 import { printable, toBytes } from '../sql/names.ts';
+import type { ByteRange } from '../sql/tuple-buffer.ts';
 import type { ServerLogin } from './login.ts';
 
 export type Row = readonly (Buffer | null)[];
@@ -45,6 +47,12 @@ interface DriverInternals {
 }
 
 interface DriverPacket {
+  readonly buffer: Buffer;
+  offset: number;
+  /** Null for the value NULL. */
+  readLengthCodedNumber(): number | null;
+  /** @throws if fewer bytes are left */
+  ensureReadable(length: number): void;
   isError(): boolean;
   asError(encoding: string): QueryError;
   readBuffer(): Buffer;
@@ -127,15 +135,34 @@ export class ByteConnection {
     sql: string,
     onRow: (row: Row) => Promise<void> | undefined = () => undefined,
     onFields?: (fields: FieldPacket[]) => void,
-  ) {
+  ): Promise<Outcome> {
+    return this.#query(sql, onRow, (query) =>
+      query.on('fields', (fields?: FieldPacket[]) => onFields?.(fields ?? [])),
+    );
+  }
+
+  /** Like `run`, but faster for many rows, because it makes no Buffer for each value. */
+  scan(
+    sql: string,
+    onRow: (row: (ByteRange | null)[]) => Promise<void> | undefined,
+  ): Promise<Outcome> {
+    const parser = { next: readRanges };
+    return this.#query(sql, onRow, (query) =>
+      Object.defineProperty(query, '_rowParser', { get: () => parser, set() {} }),
+    );
+  }
+
+  #query<Value>(
+    sql: string,
+    onRow: (row: Value[]) => Promise<void> | undefined,
+    prepare: (query: Query) => Query,
+  ): Promise<Outcome> {
     return new Promise<Outcome>((resolve, reject) => {
       if (this.#loss !== null) return reject(this.#loss);
       this.#waiting.add(reject);
       let outcome: Outcome = { affectedRows: 0, hasWarnings: false, isInTransaction: null };
-      this.#connection
-        .query(avoidFrameEdge(sql))
+      prepare(this.#connection.query(avoidFrameEdge(sql)))
         .on('error', (error) => reject(toSqlError(error)))
-        .on('fields', (fields?: FieldPacket[]) => onFields?.(fields ?? []))
         .on('end', () => {
           this.#waiting.delete(reject);
           resolve(outcome);
@@ -248,6 +275,16 @@ export class ByteConnection {
     for (const reject of this.#waiting) reject(this.#loss);
     this.#waiting.clear();
   }
+}
+
+function readRanges(packet: DriverPacket, fields: readonly unknown[]): (ByteRange | null)[] {
+  return fields.map(() => {
+    const length = packet.readLengthCodedNumber();
+    if (length === null) return null;
+    packet.ensureReadable(length);
+    packet.offset += length;
+    return { bytes: packet.buffer, start: packet.offset - length, length };
+  });
 }
 
 function tlsOptions({ mode, ca }: ServerLogin['tls']) {

@@ -1,5 +1,8 @@
 /** Writes a JSON document as SQL that gives each scalar its type again. Pure; byte strings. */
-import { double, quote, type Spill } from './scalar-literals.ts';
+import { rangeOf, TupleBuffer } from './tuple-buffer.ts';
+
+/** Sends a long value apart from its statement, and returns SQL for its bytes. It may decline. */
+export type Spill = (value: Buffer) => string | undefined;
 
 const TOKEN = /-?\d[\d.e+-]*|true|false|["[\]{},]/g;
 /**
@@ -30,13 +33,17 @@ interface Scalar {
  *
  * @param types the result of `jsonTypes`. Without it, only numbers are corrected, by how they
  *   print.
+ * @returns the number of JSON_TABLEs that it has used
  */
-export function jsonLiteral(value: Buffer, types: readonly string[] | null, spill?: Spill): string {
+export function addJson(
+  to: TupleBuffer,
+  value: Buffer,
+  types: readonly string[] | null,
+  spill?: Spill,
+): number {
   const text = value.toString('latin1');
   const spilled = spill?.(value);
-  const document = spilled === undefined ? quote(text) : `CONVERT(${spilled} USING utf8mb4)`;
-  if (types === null && !/\d[.e]|-0\b/.test(text)) return document;
-  const pairs: string[] = [];
+  const pairs = new TupleBuffer();
   const columns = new Map<string, { alias: string; literals: string[] }>();
   const read = ({ literal, column }: Scalar): string => {
     if (column === undefined) return literal;
@@ -44,17 +51,25 @@ export function jsonLiteral(value: Buffer, types: readonly string[] | null, spil
     return `${group.alias}.a->'$[${group.literals.push(literal) - 1}]'`;
   };
   let at = 0;
-  forEachScalar(text, (token, path) => {
-    const scalar = exactScalar(token, types?.[at++] ?? guessType(token), spill);
-    if (scalar !== null) pairs.push(`${quote(jsonPath(path))},${read(scalar)}`);
-  });
-  if (pairs.length === 0) return document;
-  const replaced = `JSON_REPLACE(${document},${pairs.join(',')})`;
+  if (types !== null || /\d[.e]|-0\b/.test(text))
+    forEachScalar(text, (token, path) => {
+      const scalar = exactScalar(token, types?.[at++] ?? guessType(token), spill);
+      if (scalar === null) return;
+      pairs.addText(',');
+      pairs.addValue(rangeOf(Buffer.from(jsonPath(path), 'latin1')), true);
+      pairs.addText(`,${read(scalar)}`);
+    });
   const tables = [...columns].map(
     ([column, { alias, literals }]) =>
       `(SELECT JSON_ARRAYAGG(v) a FROM JSON_TABLE(JSON_ARRAY(${literals.join(',')}),'$[*]' COLUMNS(v ${column} PATH '$')) t) ${alias}`,
   );
-  return tables.length === 0 ? replaced : `(SELECT ${replaced} FROM ${tables.join(',')})`;
+  if (tables.length > 0) to.addText('(SELECT ');
+  if (pairs.length > 0) to.addText('JSON_REPLACE(');
+  if (spilled === undefined) to.addValue(rangeOf(value), true);
+  else to.addText(`CONVERT(${spilled} USING utf8mb4)`);
+  if (pairs.length > 0) to.addText(`${pairs.take()})`);
+  if (tables.length > 0) to.addText(` FROM ${tables.join(',')})`);
+  return tables.length;
 }
 
 type Path = readonly (string | number)[];
@@ -91,7 +106,7 @@ function jsonPath(steps: Path): string {
 function exactScalar(token: string, type: string | null, spill?: Spill): Scalar | null {
   switch (type ?? '') {
     case 'DOUBLE':
-      return INEXACT.test(token) ? { literal: double(token) } : null;
+      return INEXACT.test(token) ? { literal: token.includes('e') ? token : `${token}e0` } : null;
     case 'DECIMAL':
       return { literal: token.includes('.') ? token : `${token}.` };
     case 'INTEGER':
@@ -100,11 +115,11 @@ function exactScalar(token: string, type: string | null, spill?: Spill): Scalar 
       return Number(token) < FIRST_UNSIGNED ? { literal: `CAST(${token} AS UNSIGNED)` } : null;
     case 'DATE':
     case 'TIME':
-      return { literal: `${type}${quote(token.slice(1, -1))}` };
+      return { literal: `${type}'${token.slice(1, -1)}'` };
     case 'DATETIME':
-      return { literal: `TIMESTAMP${quote(token.slice(1, -1))}` };
+      return { literal: `TIMESTAMP'${token.slice(1, -1)}'` };
     case 'TIMESTAMP':
-      return { literal: quote(token.slice(1, -1)), column: 'TIMESTAMP(6)' };
+      return { literal: `'${token.slice(1, -1)}'`, column: 'TIMESTAMP(6)' };
     case 'BIT':
     case 'BLOB':
       return binaryScalar(token, spill);

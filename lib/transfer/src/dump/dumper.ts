@@ -8,9 +8,9 @@ import {
   quoteName,
   readStatement,
   rowCodec,
+  TupleBuffer,
   textLiteral,
   toBytes,
-  weightOf,
 } from '@radondb/mysql/sql';
 import {
   ALLOW_ANY_PARENT_KEY,
@@ -25,6 +25,7 @@ import { openSnapshot, type Snapshot, type Table } from './snapshot.ts';
 
 /** An INSERT is longer than this only if a single row is. */
 const STATEMENT_BYTES = 512 * 1024;
+const SEPARATOR = ',\n';
 /** Not strict, so that zero and invalid dates load; 0 stays 0 in an AUTO_INCREMENT column. */
 const MODE = "sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
 const SETTINGS = `SET NAMES utf8mb4;
@@ -113,31 +114,34 @@ export class Dumper {
       { hasJsonTypes: true },
     );
     const head = toBytes(`INSERT INTO ${quoteName(name)} (${codec.names}) VALUES\n`);
-    let values = '';
-    let weight = 0;
+    const text = new TupleBuffer();
+    /** What ends the open statement, and its weight. The first row opens one. */
+    let [end, weight] = ['', Number.POSITIVE_INFINITY];
     let longest = { bytes: 0, column: '' };
-    const flush = (): Promise<void> | undefined => {
-      const statement = values === '' ? '' : `${head}${values};\n`;
-      [values, weight] = ['', 0];
-      return this.#write(statement);
-    };
-    await this.#connection.run(
+    await this.#connection.scan(
       toBytes(`SELECT ${codec.select} FROM ${quoteName(schema, name)}${codec.order}`),
       (row) => {
-        const tuple = codec.tuple(row);
-        const [bytes, added] = [head.length + tuple.length, weightOf(tuple)];
+        const start = text.length;
+        const added = codec.addRanges(row, text, SEPARATOR);
+        const bytes = head.length + text.length - start - SEPARATOR.length;
         if (bytes > longest.bytes) {
           const sizes = columns.map((_, at) => row[at]?.length ?? 0);
           longest = { bytes, column: columns[sizes.indexOf(Math.max(...sizes))]?.[0] ?? '' };
         }
-        const drained = weight + added > STATEMENT_BYTES ? flush() : undefined;
-        weight += added + 2;
-        values += values === '' ? tuple : `,\n${tuple}`;
         this.rows += 1;
-        return drained;
+        weight += added;
+        if (weight <= STATEMENT_BYTES) return undefined;
+        // This row begins the next statement.
+        const [rows, between] = [text.takeBytes(), end + head];
+        [end, weight] = [';\n', added - SEPARATOR.length];
+        return this.#write(
+          rows.subarray(0, start),
+          between,
+          rows.subarray(start + SEPARATOR.length),
+        );
       },
     );
-    await flush();
+    await this.#write(text.takeBytes(), end);
     if (longest.bytes >= this.#maxPacket)
       this.warnings.push(
         `A row of ${quoteName(schema, name)} has a long value in the column ${quoteName(longest.column)}. To load the dump, raise max_allowed_packet above ${longest.bytes} bytes.`,
@@ -151,10 +155,14 @@ export class Dumper {
   }
 
   /** Returns a promise only when the reader is behind. */
-  #write(bytes: string): Promise<void> | undefined {
-    this.bytes += bytes.length;
-    noteGarbage(bytes.length);
-    if (this.#output.write(bytes, 'latin1')) return undefined;
+  #write(...parts: readonly (string | Buffer)[]): Promise<void> | undefined {
+    let hasRoom = true;
+    for (const bytes of parts) {
+      this.bytes += bytes.length;
+      noteGarbage(bytes.length);
+      hasRoom = this.#output.write(bytes, 'latin1');
+    }
+    if (hasRoom) return undefined;
     return once(this.#output, 'drain').then(() => {});
   }
 }
