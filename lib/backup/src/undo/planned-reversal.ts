@@ -24,7 +24,6 @@ import {
 import type { RowStore } from './row-store.ts';
 import type { RowTracker } from './row-tracker.ts';
 import { coveredBy, type Scope, WHOLE_ROW } from './scope.ts';
-import type { ApplierSession } from './session.ts';
 import { BLOCK_BYTES } from './spool.ts';
 import {
   createWorkingTables,
@@ -38,8 +37,6 @@ import {
 } from './staging.ts';
 
 interface PlanParts extends ReversalParts {
-  /** Writes the working tables, outside the undo's transaction and the binlog. */
-  readonly loader: ApplierSession;
   readonly tracker: RowTracker;
   readonly options: UndoOptions;
   /** The changes that the user has named. */

@@ -12,6 +12,8 @@ import type { StagedTable, State } from './staging.ts';
 
 export interface ReversalParts {
   readonly session: ApplierSession;
+  /** Uses the working tables, outside the undo's transaction and the binlog. */
+  readonly loader: ApplierSession;
   readonly changes: Changes;
   readonly tables: readonly StagedTable[];
   /** The reversal adds the conflicts. */
@@ -40,15 +42,21 @@ const CONFLICT_ERRORS: Readonly<Record<number, string>> = {
 
 export function exactReversal({
   session,
+  loader,
   changes,
   tables,
   reports,
   report,
 }: ReversalParts): Reversal {
   const { sql } = session;
+  const effects = new Map<StagedTable, ReturnType<Reversal['effectsOn']>>();
+  const effectsOn: Reversal['effectsOn'] = (table) =>
+    effects.getOrInsertComputed(table, () => countEffects(loader.sql, table));
   /** Without this, the inverse events would overwrite acknowledged writes. */
   const requireUnchanged = async (locks: boolean): Promise<void> => {
     report('Comparing with the current rows');
+    // The other session counts meanwhile. A failure is reported when the numbers are needed.
+    for (const table of reports.keys()) effectsOn(table).catch(() => {});
     for (const [table, found] of reports) {
       found.conflicts = await countDifferences(sql, table, 'after', locks);
       if (found.conflicts > 0)
@@ -78,7 +86,7 @@ export function exactReversal({
       if (cause !== null) throw new UndoRefusal(cause, 'conflict', skipping);
     }
   };
-  return { check: () => requireUnchanged(false), apply, effectsOn: (it) => countEffects(sql, it) };
+  return { check: () => requireUnchanged(false), apply, effectsOn };
 }
 
 /** The advice for a row that breaks a foreign or unique key, unless it is the only one. */

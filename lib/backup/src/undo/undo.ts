@@ -320,6 +320,7 @@ class Undo {
     const { place, session, changes, collector, tracker, options, selection } = this.#parts;
     const parts = {
       session,
+      loader,
       changes,
       tables: this.#tables,
       reports: this.#reports,
@@ -328,7 +329,6 @@ class Undo {
     if (!collector.isTracking) return exactReversal(parts);
     const reversal = new PlannedReversal({
       ...parts,
-      loader,
       tracker,
       options,
       wanted: selection.wanted,
