@@ -82,8 +82,9 @@ function forStatements(
   };
 }
 
+/** A copy, because a slice keeps the whole text in memory. */
 function shown(text: string): string {
-  return text.slice(0, SHOWN_CHARACTERS);
+  return Buffer.from(text.slice(0, SHOWN_CHARACTERS), 'utf16le').toString('utf16le');
 }
 
 /** mysqld rewrites some statements, so case, spacing and backticks are ignored. */

@@ -1,3 +1,4 @@
+import { noteGarbage } from '../sql/memory.ts';
 import { type EventHeader, HEADER_BYTES, readHeader } from './event-types.ts';
 
 /** A position in a stream of binlog events. It keeps only the bytes from that position on. */
@@ -32,6 +33,8 @@ export class ByteInput {
     while (!this.has(count)) {
       const next = await this.#chunks.next();
       if (next.done === true) return false;
+      // Each chunk was also read, and perhaps decrypted, and is partly copied below.
+      noteGarbage(3 * next.value.length);
       const passed = Math.min(this.at, this.bytes.length);
       const rest = this.bytes.subarray(passed);
       this.#start += passed;

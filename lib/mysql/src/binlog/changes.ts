@@ -10,6 +10,7 @@ import {
   isGtidEvent,
   MAGIC_BYTES,
 } from './event-types.ts';
+import { isSet } from './packed-rows.ts';
 import { lengthEncoded, unpackPayload } from './payload.ts';
 import { type ColumnSize, decodeTableMap, type TableMap } from './table-map.ts';
 
@@ -131,40 +132,41 @@ async function countRows(
   // An update has the row before and after. With binlog_row_image, each can lack columns.
   const images = (KINDS[type] === 'UPDATE' ? [0, 1] : [0]).map((image) => ({
     present: columns.filter((_, index) => isSet(head, bitmaps + image * bitmapBytes, index)),
-    ...(image === 1 && type === EVENT_TYPE.PARTIAL_UPDATE_ROWS && { partialBytes }),
+    isPartial: image === 1 && type === EVENT_TYPE.PARTIAL_UPDATE_ROWS,
   }));
   if (images.every(({ present }) => present.length === 0)) return null;
   input.at += bitmaps + images.length * bitmapBytes;
   let rows = 0;
   for (; input.position < end; rows += 1)
-    for (const image of images)
-      for (const bytes of skipImage(input, image)) await input.need(bytes);
+    for (const { present, isPartial } of images) {
+      if (isPartial) await skipPartialBitmap(input, partialBytes);
+      const nullBytes = Math.ceil(present.length / 8);
+      if (!input.has(nullBytes)) await input.need(nullBytes);
+      const image = { present, nulls: input.bytes, nullsAt: input.at, next: 0 };
+      input.at += nullBytes;
+      for (let bytes = skipValues(input, image); bytes > 0; bytes = skipValues(input, image))
+        await input.need(bytes);
+    }
   if (input.position !== end) throw new RangeError('the rows of an event do not fit its table');
   return rows;
 }
 
-/** Skips one row image. Whenever input is missing, it yields the number of bytes that it needs. */
-function* skipImage(
-  input: ByteInput,
-  { present, partialBytes }: { present: readonly ColumnSize[]; partialBytes?: number },
-): Generator<number> {
-  if (partialBytes !== undefined) {
-    if (!input.has(1)) yield 1;
-    input.at += isSet(input.bytes, input.at, 0) ? 1 + partialBytes : 1;
-  }
-  const nullBytes = Math.ceil(present.length / 8);
-  if (!input.has(nullBytes)) yield nullBytes;
-  const { bytes: nulls, at: nullsAt } = input;
-  input.at += nullBytes;
-  for (const [index, { bytes, lengthBytes }] of present.entries()) {
-    if (isSet(nulls, nullsAt, index)) continue;
-    input.at += bytes;
-    if (lengthBytes === 0) continue;
-    if (!input.has(lengthBytes)) yield lengthBytes;
-    input.at += lengthBytes + input.bytes.readUIntLE(input.at, lengthBytes);
-  }
+async function skipPartialBitmap(input: ByteInput, bytes: number): Promise<void> {
+  await input.need(1);
+  input.at += isSet(input.bytes, input.at, 0) ? 1 + bytes : 1;
 }
 
-function isSet(bytes: Buffer, start: number, bit: number): boolean {
-  return (bytes.readUInt8(start + (bit >> 3)) & (1 << (bit & 7))) !== 0;
+/** Continues at the column `next`. @returns the bytes that it needs first, or 0 after the last column */
+function skipValues(
+  input: ByteInput,
+  image: { present: readonly ColumnSize[]; nulls: Buffer; nullsAt: number; next: number },
+): number {
+  for (; image.next < image.present.length; image.next += 1) {
+    if (isSet(image.nulls, image.nullsAt, image.next)) continue;
+    const { bytes, lengthBytes } = image.present[image.next] as ColumnSize;
+    if (lengthBytes === 0) input.at += bytes;
+    else if (!input.has(lengthBytes)) return lengthBytes;
+    else input.at += lengthBytes + input.bytes.readUIntLE(input.at, lengthBytes);
+  }
+  return 0;
 }

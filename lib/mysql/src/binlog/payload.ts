@@ -15,6 +15,8 @@ const XA_PREPARE_BYTES = HEADER_BYTES + 13 + 128;
 /** Enough for the events before the payload, and for the payload's header fields. */
 const BEFORE_BYTES = 4_096;
 const READ_BYTES = 64 * 1024;
+/** Each output chunk costs a round trip to the thread pool, so the default of 16 KiB is slow. */
+const UNPACK_BYTES = 256 * 1024;
 const MAX_FIELDS_BYTES = 64;
 /** A stream costs more than unpacking a transaction of this size at once. */
 const SMALL_PAYLOAD_BYTES = 1024 ** 2;
@@ -36,7 +38,7 @@ export async function* unpackPayload(input: ByteInput, end: number): AsyncGenera
       yield zstdDecompressSync(input.peek(packedBytes));
       input.position = end;
     } else {
-      const events = createZstdDecompress();
+      const events = createZstdDecompress({ chunkSize: UNPACK_BYTES });
       const feeding = pipeline(input.until(end), events);
       // A failure also ends `events`, whose reader reports it.
       feeding.catch(() => {});

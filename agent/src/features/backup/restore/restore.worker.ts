@@ -25,6 +25,7 @@ import {
   withSource,
 } from '@radondb/backup/restore';
 import { openStore, type Store } from '@radondb/backup/store';
+import { limitGarbage } from '@radondb/mysql/sql';
 import { spaceOf } from '@radondb/runtime/files';
 import type { WorkerContext } from '@radondb/runtime/worker';
 import type { AgentConfig, AgentCredentials } from '../../../config/agent-config.ts';
@@ -67,7 +68,10 @@ export async function main(input: RestoreInput, context: WorkerContext): Promise
   const { source } = input.request;
   const access = { volumeDir: volumeOf(source, input.backup), signal: context.signal };
   if (input.kind === 'plan') return await inspectPlan(input.request, access);
-  if (input.kind === 'find') return await inspectStatements(input.request, access);
+  if (input.kind === 'find') {
+    limitGarbage(false);
+    return await inspectStatements(input.request, access);
+  }
   return await withSource(
     source,
     { ...access, patienceMs: RETRY_FOR_MS },
