@@ -51,6 +51,7 @@ async function runImport(
   const { database, overwrite = false, allowUnencrypted = false } = options;
   // Loaded on demand: the MySQL driver would slow the start of every other command.
   const { connectToPrimary } = await import('../transfer/connection.ts');
+  const { furtherConnections } = await import('../transfer/further-connections.ts');
   const { Definers, describeFailure, describeProgress, Importer } = await import(
     '@radondb/transfer/import'
   );
@@ -60,7 +61,8 @@ async function runImport(
     return await withAccess(context, options, (access) => definerOpener(access, name, login)());
   });
   const stop = new AbortController();
-  const importer = new Importer(connection, definers, source, stop.signal);
+  const further = furtherConnections(context, options, name, login);
+  const importer = new Importer(connection, further.connect, definers, source, stop.signal);
   const restoreSignals = onStopSignals(
     () => {
       terminal.err('\nStopping after the current statement. Press Ctrl-C again to disconnect.\n');
@@ -68,6 +70,7 @@ async function runImport(
     },
     () => {
       connection.close();
+      further.close();
       definers.close();
     },
   );
@@ -86,6 +89,7 @@ async function runImport(
   const isInterrupted = stop.signal.aborted;
   // Releases the input, whose writer may still be running.
   stop.abort();
+  further.close();
   definers.close();
   await connection.end();
   restoreSignals();

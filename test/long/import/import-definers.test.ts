@@ -22,6 +22,7 @@ describe('the definers of an import', { skip: 'reason' in found && found.reason 
     const bytes = Buffer.from(dump, 'latin1');
     const importer = new Importer(
       main,
+      () => connectToPrimary(server.login),
       definers,
       { size: bytes.length, open: () => Readable.from([bytes]) },
       NEVER,

@@ -35,7 +35,9 @@ export async function openSingleServer(
   const data = join(sandbox.directory, 'data');
   const files = clusterLayout(await openDataFolder(data), 'demo');
   await mkdir(files.members, { recursive: true });
-  const ports = { primary: port, replicas: port, members: { 'demo-0': port } };
+  for (const replica of others) await replica.server.sql.open(true);
+  const readPort = (others[0] ?? member).config.listen.mysql.port;
+  const ports = { primary: port, replicas: readPort, members: { 'demo-0': port } };
   await writeFile(files.stateFile, JSON.stringify({ format: 2, members: ['demo-0'], ports }));
   await writeFile(files.credentialsFile, JSON.stringify(application));
   await copyFile(member.config.tls.caFile, files.caFile);

@@ -80,6 +80,11 @@ export class ComputedValues {
     return { ...plain, warning: zoneWarning(create, 'This statement') };
   }
 
+  /** The name of the table that is being filled may now mean another one. */
+  forgetTable(): void {
+    this.#table = null;
+  }
+
   /** Runs `work` with the settings, and then gives the session those of the dump again. */
   async under({ settings }: Computation, work: () => Promise<void>): Promise<void> {
     if (settings.length === 0) return await work();

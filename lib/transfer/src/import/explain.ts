@@ -7,17 +7,18 @@ import type { Importer } from './importer.ts';
 import { IncompleteError, RefusedFileError } from './problems.ts';
 
 export function describeProgress(importer: Importer, size: number | null): string {
-  const { phase, bytesDone, line, completedLine, report } = importer;
+  const { phase, bytesDone, line, report, isWaiting } = importer;
   const share = size ? ` of ${formatBytes(size)} (${Math.floor((100 * bytesDone) / size)} %)` : '';
   if (phase === 'checking') return `Checking the file: ${formatBytes(bytesDone)}${share}`;
   const table = report.lastTable === null ? '' : `, table ${quoteName(report.lastTable.name)}`;
-  return `Importing: ${formatBytes(bytesDone)}${share}, line ${line ?? completedLine}${table}`;
+  const waits = isWaiting ? ', waiting for the replicas' : '';
+  return `Importing: ${formatBytes(bytesDone)}${share}, line ${line ?? report.completedLine}${table}${waits}`;
 }
 
 /** Names the line, the cause, and what was loaded before it. */
 export function describeFailure(importer: Importer, error: Error, isInterrupted: boolean): string {
   if (error instanceof RefusedFileError) return `${error.message}\nNothing was loaded.`;
-  const { phase, report, completedLine } = importer;
+  const { phase, report } = importer;
   const failures = [...report.failures.values()].map((it) => `  ${it}`);
   if (failures.length > 0) failures.unshift('These objects are missing, incomplete or different:');
   if (error instanceof IncompleteError)
@@ -34,10 +35,13 @@ export function describeFailure(importer: Importer, error: Error, isInterrupted:
   ];
   if (isUnknown)
     lines.push('That statement may or may not have been committed, so it was not repeated.');
+  lines.push(...report.afterFailure.map(printable));
   if (report.statements === 0 && !isUnknown && !report.hasChanged('replaced'))
     return [...lines, 'Nothing was loaded.'].join('\n');
   const last = report.lastTable;
-  lines.push(`Loaded so far, through the statement at line ${completedLine}: ${report.loaded()}.`);
+  lines.push(
+    `Loaded so far, through the statement at line ${report.completedLine}: ${report.loaded()}.`,
+  );
   if (last !== null)
     lines.push(printable(`The table ${quoteName(last.schema, last.name)} may be incomplete.`));
   if (report.hasUncommittedRows && !isUnknown)

@@ -1,4 +1,4 @@
-/** Runs an import: an optional dry run over the whole input, then one statement at a time. */
+/** Runs an import: an optional dry run over the whole input, then the load. */
 
 import { type ByteConnection, SqlError } from '@radondb/mysql/client';
 import {
@@ -18,17 +18,18 @@ import type { Definers } from './definers.ts';
 import { firstStatement } from './first-statement.ts';
 import { openInput } from './input.ts';
 import { ALLOW_ANY_PARENT_KEY } from './origin.ts';
+import { type Connect, ParallelLoad } from './parallel.ts';
 import { type Plan, Planner, type PlannerOptions } from './planner.ts';
 import { IncompleteError, Problems, RefusedFileError } from './problems.ts';
 import { Report } from './report.ts';
 import { assertSurvivedUtf16 } from './screening.ts';
 import {
+  assertUnchanged,
   readServerFacts,
   readSessionValues,
   readWarnings,
   runOwn,
   type ServerFacts,
-  type ServerWarning,
 } from './server.ts';
 import { CHECKSUMS, findChangedValues } from './stored-values.ts';
 import { Trial } from './trial.ts';
@@ -46,35 +47,45 @@ export type ImportOptions = Pick<
 
 const IMPLICIT_COMMIT = /^(CREATE|ALTER|DROP|RENAME|TRUNCATE|START|BEGIN)$/;
 const CHANGES_NOTHING = /^(SET|START|BEGIN|COMMIT|UNLOCK|SELECT)$/;
-const NON_UNIQUE_PARENT = 6124;
 
 export class Importer {
   readonly report = new Report();
   phase: 'checking' | 'loading' = 'checking';
   /** The first line of the statement in progress, or null between statements. */
   line: number | null = null;
-  /** The first line of the last statement that was completed. */
-  completedLine = 0;
   readonly #connection: ByteConnection;
   readonly #definers: Definers;
   readonly #source: Source;
   readonly #signal: AbortSignal;
+  readonly #parallel: ParallelLoad;
   readonly #problems = new Problems();
   #bytesRead = 0;
   /** The length of the statements and comments that this pass has handled, and of all of them. */
   #handled = 0;
   #total = 0;
   #overwrites = false;
+  #isInTransaction = false;
   #computed!: ComputedValues;
   /** Set during the first pass. */
   #trial: Trial | null = null;
 
   /** @param signal stops the import before the next statement */
-  constructor(connection: ByteConnection, definers: Definers, source: Source, signal: AbortSignal) {
+  constructor(
+    connection: ByteConnection,
+    connect: Connect,
+    definers: Definers,
+    source: Source,
+    signal: AbortSignal,
+  ) {
+    this.#parallel = new ParallelLoad(connection, connect, this.report);
     this.#definers = definers;
     this.#connection = connection;
     this.#source = source;
     this.#signal = signal;
+  }
+
+  get isWaiting(): boolean {
+    return this.#parallel.pace.isWaiting;
   }
 
   /** A pipe can be read only once. */
@@ -103,7 +114,11 @@ export class Importer {
     this.phase = 'loading';
     [this.#total, this.#handled] = [this.#handled, 0];
     await this.#connection.run(ALLOW_ANY_PARENT_KEY);
-    await this.#read(new Planner({ ...facts, ...options, doomed }), facts.maxStatementBytes);
+    await this.#read(new Planner({ ...facts, ...options, doomed }), facts.maxStatementBytes)
+      .finally(() => this.#parallel.end())
+      .finally(() => {
+        this.line = this.#parallel.failedLine ?? this.line;
+      });
     if (this.report.hasUncommittedRows)
       throw new InputError('The input turns autocommit off and ends without COMMIT.');
     if (this.report.failures.size > 0) throw new IncompleteError();
@@ -198,19 +213,20 @@ export class Importer {
       await this.#commitBefore(statement, plan);
       if (!isInsert(statement.verb) || !this.report.hasFailed(plan.object))
         await this.#execute(statement, plan, line, planner).catch((error: unknown) =>
-          this.#leaveOut(planner, plan.object, line, error),
+          this.#leaveOut(planner.origin.isOwn, plan.object, line, error),
         );
       if (planner.settings.isUncertain)
         planner.settings.correct(await readSessionValues(this.#connection));
-      this.completedLine = line;
+      if (this.#parallel.isIdle) this.report.completedLine = line;
     }
     this.line = null;
   }
 
   /** The objects of our own dumps load independently, so one that fails does not stop the others. */
-  #leaveOut({ origin }: Planner, object: SchemaObject | undefined, line: number, error: unknown) {
+  #leaveOut(isOwnDump: boolean, object: SchemaObject | undefined, line: number, error: unknown) {
+    if (this.#parallel.failedLine !== null) throw error;
     const isOwn = error instanceof InputError || (error instanceof SqlError && !isGeneral(error));
-    if (!origin.isOwn || object === undefined || !isOwn) throw error;
+    if (!isOwnDump || object === undefined || !isOwn) throw error;
     this.report.failed(object, line, error instanceof SqlError ? withAdvice(error) : error.message);
   }
 
@@ -232,7 +248,11 @@ export class Importer {
   async #execute(statement: Statement, planned: Plan, line: number, { settings, origin }: Planner) {
     const { report } = this;
     const { verb, dialect } = statement;
-    if (planned.before.length > 0) await runOwn(this.#connection, planned.before);
+    if (planned.before.length > 0) {
+      await this.#parallel.drain();
+      await runOwn(this.#connection, planned.before);
+      this.#computed.forgetTable();
+    }
     const { plan, session } = await this.#definers.keep(statement, planned, (text) =>
       report.warn(line, text),
     );
@@ -240,37 +260,35 @@ export class Importer {
     if (plan.warning !== undefined) report.warn(line, plan.warning);
     if (plan.sql === null) return;
     const sent = plan.sql === statement.sql ? statement : readStatement(plan.sql, dialect);
+    const { isOwn, isGenerated } = origin;
+    const isTaken = await this.#parallel.take(sent, {
+      object: plan.object,
+      line,
+      isFree: isGenerated && this.hasFirstPass && !this.#isInTransaction,
+      leaveOut: (at, error) => this.#leaveOut(isOwn, plan.object, at, error),
+    });
+    if (isTaken) return;
     const table = isInsert(verb) ? plan.object : undefined;
     const computation = await this.#computed.plan(sent, settings.timeZone === '+00:00');
     if (computation.warning !== undefined) report.warn(line, computation.warning);
-    if (computation.isZoned && origin.isGenerated && report.hasUncommittedRows) {
+    if (computation.isZoned && isGenerated && report.hasUncommittedRows) {
       await session.run('COMMIT AND CHAIN');
       report.endTransaction(true);
     }
     await this.#computed.under(computation, async () => {
       const outcome = await session.run(computation.sql);
+      this.#isInTransaction = outcome.isInTransaction ?? this.#isInTransaction;
       if (!CHANGES_NOTHING.test(verb)) report.statements += 1;
       if (table !== undefined) report.inserted(table, outcome.affectedRows);
       if (outcome.affectedRows > 0) report.hasUncommittedRows = true;
       if (verb === 'CREATE' && !statement.isTemporary && plan.object) report.created(plan.object);
       if (outcome.isInTransaction === false) report.endTransaction(verb !== 'ROLLBACK');
       if (!outcome.hasWarnings || verb === 'SET') return;
-      const warnings = table
+      const warnings = await (table
         ? this.#computed.warningsOf(sent, computation, table)
-        : readWarnings(session, undefined);
-      this.#checkWarnings(await warnings, line);
+        : readWarnings(session, undefined));
+      report.serverWarned(line, warnings);
+      assertUnchanged(warnings);
     });
-  }
-
-  #checkWarnings(warnings: readonly ServerWarning[], line: number): void {
-    for (const { code, text, hasChangedData } of warnings) {
-      if (hasChangedData)
-        throw new InputError(
-          `MySQL did not store a value as the dump has it (${text}). The statement has run, so the table contains the changed value.`,
-        );
-      const foreignKey = code === NON_UNIQUE_PARENT ? /'(.*)'/.exec(text)?.[1] : undefined;
-      if (foreignKey === undefined) this.report.warn(line, text);
-      else this.report.changed({ kind: 'nonUniqueParent', detail: foreignKey });
-    }
   }
 }

@@ -2,13 +2,19 @@
 import { CHANGES, type Change, printable, quoteName } from '@radondb/mysql/sql';
 import { count } from '@radondb/runtime';
 import { describe, type SchemaObject } from './catalog.ts';
+import type { ServerWarning } from './server.ts';
 
 const DETAILS_SHOWN = 6;
 const WARNINGS_SHOWN = 10;
+const NON_UNIQUE_PARENT = 6124;
 
 export class Report {
   /** Executed statements other than those that only affect the session. */
   statements = 0;
+  /** The first line of the last statement that was completed, like all before it. */
+  completedLine = 0;
+  /** What has happened to the statements after the one that failed. */
+  readonly afterFailure: string[] = [];
   /** The table that last received rows. */
   lastTable: SchemaObject | null = null;
   hasUncommittedRows = false;
@@ -67,6 +73,14 @@ export class Report {
   warn(line: number, text: string): void {
     this.#warningCount += 1;
     if (this.#warnings.length < WARNINGS_SHOWN) this.#warnings.push(`line ${line}: ${text}`);
+  }
+
+  serverWarned(line: number, warnings: readonly ServerWarning[]): void {
+    for (const { code, text } of warnings.filter((it) => !it.hasChangedData)) {
+      const foreignKey = code === NON_UNIQUE_PARENT ? /'(.*)'/.exec(text)?.[1] : undefined;
+      if (foreignKey === undefined) this.warn(line, text);
+      else this.changed({ kind: 'nonUniqueParent', detail: foreignKey });
+    }
   }
 
   /** "2 tables, 1 view and 40 rows into `shop`". Only committed rows count. */

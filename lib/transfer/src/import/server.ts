@@ -1,6 +1,6 @@
 /** What the import asks of the server besides the dump's own statements. */
 import type { ByteConnection } from '@radondb/mysql/client';
-import { type ObjectKind, printable, textLiteral, toBytes } from '@radondb/mysql/sql';
+import { InputError, type ObjectKind, printable, textLiteral, toBytes } from '@radondb/mysql/sql';
 import type { ExistingConstraint, Inventory, SchemaObject } from './catalog.ts';
 import type { KeyPolicy } from './late-keys.ts';
 import type { SessionValues } from './settings.ts';
@@ -114,6 +114,15 @@ export async function readWarnings(
     text,
     hasChangedData: isSuspect && column !== undefined && !exempt.includes(column),
   }));
+}
+
+/** @throws InputError */
+export function assertUnchanged(warnings: readonly ServerWarning[]): void {
+  const text = warnings.find((it) => it.hasChangedData)?.text;
+  if (text === undefined) return;
+  throw new InputError(
+    `MySQL did not store a value as the dump has it (${text}). The statement has run, so the table contains the changed value.`,
+  );
 }
 
 /**

@@ -55,6 +55,11 @@ function assignmentsOf({ tokens }: Statement): Assignment[] {
   });
 }
 
+/** In lower case. */
+export function assignedVariables(statement: Statement): string[] {
+  return assignmentsOf(statement).map(({ name }) => name.toLowerCase());
+}
+
 function variableName(tokens: readonly Token[]): string {
   const name = (tokens.at(-1)?.text ?? '').replaceAll(/['"`]/g, '').toUpperCase();
   return matches(tokens, 0, '@') && !matches(tokens, 1, '@') ? `@${name}` : name;
