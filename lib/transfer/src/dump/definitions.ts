@@ -61,10 +61,11 @@ export async function readViews(connection: ByteConnection, views: readonly Name
     const name = quoteName(view.schema, view.name);
     definitions.set(name, { ...(await readView(connection, view)), hasDependents: used.has(name) });
   }
+  const usageOf = Map.groupBy(usage, (row) => quoteName(...row.slice(0, 2)));
   return inDependencyOrder([...definitions.values()], ({ schema, name }) =>
-    usage
-      .filter((row) => row[0] === schema && row[1] === name)
-      .flatMap((row) => definitions.get(quoteName(...row.slice(2))) ?? []),
+    (usageOf.get(quoteName(schema, name)) ?? []).flatMap(
+      (row) => definitions.get(quoteName(...row.slice(2))) ?? [],
+    ),
   );
 }
 

@@ -40,14 +40,14 @@ export async function openSnapshot(
   const schemas = [...existing].flatMap(([name, collation]) =>
     selection.has(name) ? { name, collation } : [],
   );
-  const corrections = await findCorrections(connection, selection);
+  const corrections = Map.groupBy(await findCorrections(connection, selection), (it) => it.table);
   // With READ ONLY, SHOW CREATE VIEW fails for a view that calls a function that writes.
   await connection.run('START TRANSACTION WITH CONSISTENT SNAPSHOT');
   const listed = await listTables(connection, selection);
   const tables = listed.tables.map((table, at) => ({
     ...table,
     savepoint: `table_${at}`,
-    corrections: corrections.filter((it) => it.table === quoteName(table.schema, table.name)),
+    corrections: corrections.get(quoteName(table.schema, table.name)) ?? [],
   }));
   // A snapshot does not cover definitions. Metadata locks keep them until each table is read.
   for (const { schema, name, savepoint } of tables.toReversed()) {
