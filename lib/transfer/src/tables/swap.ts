@@ -232,10 +232,11 @@ async function keepCounters(
     );
   for (const name of replaced) {
     const staged = staging.staged(name);
-    const [own, next] = [counters.get(name) ?? (await read(staged)), await read({ schema, name })];
-    if (next > own)
-      await patiently(live, `ALTER TABLE ${nameOf(staged)} AUTO_INCREMENT = ${next}`, signal);
-    counters.set(name, next > own ? next : own);
+    if (!counters.has(name)) counters.set(name, await read(staged));
+    const next = await read({ schema, name });
+    if (next <= (counters.get(name) ?? 0n)) continue;
+    await patiently(live, `ALTER TABLE ${nameOf(staged)} AUTO_INCREMENT = ${next}`, signal);
+    counters.set(name, next);
   }
 }
 
