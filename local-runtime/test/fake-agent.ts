@@ -4,6 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { MemberReport } from '@radondb/api';
+import { OLDEST_SUPPORTED } from '@radondb/api/agent-protocol';
 import { RouteTable } from '@radondb/proxy';
 import { readPodSettings } from '../../agent/src/config/pod-settings.ts';
 import { createAgentApi } from '../../agent/src/http/agent-api.ts';
@@ -25,6 +26,7 @@ function report(): MemberReport {
     member: config.member,
     clusterId: config.clusterId,
     incarnation: 'fake',
+    capabilities: [OLDEST_SUPPORTED],
     agentPid: process.pid,
     mysqldPid: null,
     dataDir: `${config.directory}/mysql`,
