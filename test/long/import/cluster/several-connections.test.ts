@@ -195,7 +195,7 @@ describe('an import on several connections', { skip: 'reason' in mysqld && mysql
     assert.deepEqual(await contents('limited'), { tables: 4, rows: 8 });
   });
 
-  it('waits for the replicas, goes on with one connection, and stops in order after Ctrl-C', async (t) => {
+  it('waits for the replicas, falls back to one connection, and stops in order after Ctrl-C', async (t) => {
     await client.query('CREATE TABLE ours.gate (a INT PRIMARY KEY)');
     await demo.whole();
     const replicas = [];
