@@ -115,6 +115,23 @@ test('a session that blocks others twice is listed twice, with its member', () =
   );
 });
 
+test('a lock holder is shown with the statement of most samples', () => {
+  const samples = ['UPDATE', 'SELECT SLEEP', 'SELECT SLEEP', 'SELECT SLEEP', 'COMMIT'].map(
+    (text, index) => {
+      const atMs = at(1) + index * 2_000;
+      const times = { fromMs: atMs, untilMs: atMs + 2_000, idleMs: 0, waitedMs: 2_000 };
+      const session = { id: 7, user: 'app', lock: 'row shop.t', statement: statementOf('', text) };
+      const [minute] = minutes(1, 2, { blockers: [{ ...session, ...times, maxWaiters: 1 }] });
+      return { ...minute, atMs, ms: 2_000 };
+    },
+  );
+  const { blockers } = report([{ member: 'a', entries: samples }]);
+  assert.deepEqual(
+    blockers.map((it) => [it.statement, it.waitedMs]),
+    [['SELECT SLEEP', 10_000]],
+  );
+});
+
 test('an unrecorded period is not reported as idle', () => {
   const empty = { ...report([]), events: [], warnings: [] };
   assert.deepEqual(summaryOf(empty), ['No load was recorded in this period.']);

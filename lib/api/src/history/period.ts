@@ -45,7 +45,7 @@ export interface Blocker {
   readonly user: string;
   readonly host: string;
   readonly lock: string;
-  /** Its running statement, or its last one. */
+  /** The statement of most samples. A sample has the running statement, or else the last one. */
   readonly statement: Statement;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -182,25 +182,32 @@ export function sumOfUses(uses: readonly StatementUse[]): readonly StatementUse[
 
 /** One entry for each session and lock, the most harmful first. */
 function sumOfBlockers(blockers: readonly Blocker[]): readonly Blocker[] {
-  const sums: Blocker[] = [];
-  const latest = new Map<string, number>();
+  const incidents: { sum: Blocker; statementMs: Map<string, number> }[] = [];
+  const latest = new Map<string, (typeof incidents)[number]>();
   for (const blocker of blockers) {
-    const key = `${blocker.id} ${blocker.user} ${blocker.lock}`;
-    const index = latest.get(key) ?? -1;
-    const sum = sums[index];
+    const { id, user, lock, statement, fromMs, untilMs } = blocker;
+    const key = `${id} ${user} ${lock}`;
+    const incident = latest.get(key);
     // A pooled connection that blocks others again later is another incident.
-    if (sum === undefined || blocker.fromMs - sum.untilMs > MINUTE_MS)
-      latest.set(key, sums.push(blocker) - 1);
-    else
-      sums[index] = {
-        ...blocker,
-        fromMs: sum.fromMs,
-        idleMs: sum.idleMs + blocker.idleMs,
-        maxWaiters: Math.max(sum.maxWaiters, blocker.maxWaiters),
-        waitedMs: sum.waitedMs + blocker.waitedMs,
-      };
+    if (incident === undefined || fromMs - incident.sum.untilMs > MINUTE_MS) {
+      const first = { sum: blocker, statementMs: new Map([[statement.key, untilMs - fromMs]]) };
+      latest.set(key, first);
+      incidents.push(first);
+      continue;
+    }
+    const { sum, statementMs } = incident;
+    const ms = (statementMs.get(statement.key) ?? 0) + untilMs - fromMs;
+    statementMs.set(statement.key, ms);
+    incident.sum = {
+      ...blocker,
+      statement: ms >= (statementMs.get(sum.statement.key) ?? 0) ? statement : sum.statement,
+      fromMs: sum.fromMs,
+      idleMs: sum.idleMs + blocker.idleMs,
+      maxWaiters: Math.max(sum.maxWaiters, blocker.maxWaiters),
+      waitedMs: sum.waitedMs + blocker.waitedMs,
+    };
   }
-  return sums.sort((a, b) => b.waitedMs - a.waitedMs);
+  return incidents.map(({ sum }) => sum).sort((a, b) => b.waitedMs - a.waitedMs);
 }
 
 /** Samples measure a call of this length well. */
