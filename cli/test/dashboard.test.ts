@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LOCAL_SOURCE } from '@radondb/local-runtime/page';
 import { failoverStatus } from '../../lib/api/src/status/failovers.ts';
 import { renderClusters } from '../../local-runtime/src/page/render.ts';
 import { kubeView } from '../src/dashboard/kube-view.ts';
@@ -21,13 +20,8 @@ const aFailover = (epoch, openedAtMs) => ({
 test('the failovers in the status are drawn as those of a local cluster', () => {
   const failovers = [aFailover(2, 1_400), aFailover(3, null)];
   const status = { failovers: failovers.toReversed().map(failoverStatus) };
-  const cluster = { metadata: { name: 'demo' }, status };
+  const cluster = { metadata: { name: 'demo' }, spec: {}, status };
   const page = renderClusters([kubeView(cluster)]);
   assert.match(page, /in progress.*400 ms/s);
   assert.equal(page, renderClusters([{ cluster, members: [], failovers }]));
-});
-
-test('a problem with the API server replaces the status', () => {
-  const source = { ...LOCAL_SOURCE, problem: () => 'Cannot read the status: <refused>' };
-  assert.match(renderClusters([], new Map(), source), /Cannot read the status: &#60;refused/);
 });

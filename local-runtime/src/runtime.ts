@@ -6,7 +6,7 @@ import {
   seriesOf,
 } from '@radondb/api';
 import type { KubeClient } from '@radondb/kube';
-import { MachineError, NotFoundError } from '@radondb/runtime/command';
+import { MachineError, NotFoundError, quote } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import type { Logger } from 'pino';
 import { applyFile } from './cluster/apply-file.ts';
@@ -25,7 +25,11 @@ import { clientOf } from './control-plane/connection.ts';
 import { keptApiPort, saveApiPort } from './control-plane/kept-port.ts';
 import { ControlPlaneProcess } from './control-plane/supervise.ts';
 import { takeApiKind } from './data-folder/api-kind.ts';
-import type { DataFolderLayout } from './data-folder/layout.ts';
+import {
+  type DataFolderLayout,
+  dataFolderLayout,
+  defaultDataFolder,
+} from './data-folder/layout.ts';
 import { type Lock, takeLock } from './data-folder/lock.ts';
 import { openDataFolder } from './data-folder/open.ts';
 import { requireSpace } from './data-folder/space.ts';
@@ -187,12 +191,13 @@ class RunningRuntime implements LocalRuntime {
     await writeFileAtomic(layout.kubeconfig, kubeconfig, { mode: 0o600 });
     const { client, close } = clientOf(api);
     this.#closeClient = close;
-    const views = (): readonly ClusterView[] => {
-      void this.#refresh();
-      return this.views();
-    };
-    const history = localHistory(client, signal);
-    this.#page = await serveKeptPage(layout, views, { ...LOCAL_SOURCE, history });
+    const isDefault = layout.root === dataFolderLayout(defaultDataFolder(env)).root;
+    const data = isDefault ? '' : ` --data ${quote(layout.root)}`;
+    this.#page = await serveKeptPage(layout, () => this.#currentViews(), {
+      ...LOCAL_SOURCE,
+      command: (words) => LOCAL_SOURCE.command(words + data),
+      history: localHistory(client, signal),
+    });
     await dropCopiedWorkloads(layout, client, signal);
     await this.#applyOrResume(client, tools);
     const issueToken = kube ? tokensOfKube(api, this.#ended.signal) : tokensOfOwnApi(layout.api);
@@ -265,7 +270,7 @@ class RunningRuntime implements LocalRuntime {
       addressOf: ({ namespace, name }) => parts.addresses.of(`${namespace}/${name}`),
       agent: ({ namespace, name }) =>
         node.kubelet.runner(`${namespace}/${name}`)?.processState ?? { phase: 'stopped' },
-      onChange: () => this.#changed(),
+      onChange: this.#options.onChange,
     });
     this.#clusters.start();
   }
@@ -274,9 +279,11 @@ class RunningRuntime implements LocalRuntime {
     await Promise.all((this.#clusters?.all ?? []).map(([, cluster]) => cluster.refresh()));
   }
 
-  #changed(): void {
-    this.#page?.update();
-    this.#options.onChange();
+  async #currentViews(): Promise<readonly ClusterView[]> {
+    await this.#refresh();
+    if (this.#phase !== 'running') throw new Error(`The local runtime is ${this.#phase}.`);
+    if (this.views().length === 0) throw new Error('No cluster is running.');
+    return this.views();
   }
 
   #switchover(name: string, order: SwitchoverRequest): ReturnType<LocalCluster['switchover']> {

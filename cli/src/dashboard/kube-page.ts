@@ -1,9 +1,8 @@
 /** Serves the status page for the clusters of a Kubernetes namespace, with the user's permissions. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { MEMBER_PORTS } from '@radondb/api';
 import type { ClusterView } from '@radondb/local-runtime';
 import { fetchMetrics, type PageSource, serveStatusPage } from '@radondb/local-runtime/page';
-import { codeOf, messageOf } from '@radondb/runtime';
+import { aborted, codeOf, messageOf } from '@radondb/runtime';
 import { PortInUseError } from '@radondb/runtime/command';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -11,8 +10,6 @@ import { explainKubeError } from '../kube/explain-error.ts';
 import { type Forwarding, forwardPort } from '../kube/forward.ts';
 import { historyReport } from '../top/history.ts';
 import { kubeView } from './kube-view.ts';
-
-const POLL_MS = 1_000;
 
 export interface KubePageOptions {
   /** Undefined: every cluster of the namespace. */
@@ -29,8 +26,12 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
     name === undefined
       ? (await listClusters(access, access.namespace)).map(kubeView)
       : [kubeView(await getCluster(access, name))];
-  let views = await read();
-  let failure: string | null = null;
+  await read();
+  const views = async (): Promise<readonly ClusterView[]> => {
+    const found = await read();
+    if (found.length === 0) throw new Error(`No MysqlCluster in namespace ${access.namespace}`);
+    return found;
+  };
   const forwardings = new Map<string, Promise<Forwarding>>();
   const source: PageSource = {
     command: (words) => `${access.command} ${words}${access.place}`,
@@ -50,25 +51,13 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
       historyReport(access, cluster, period).catch((error: unknown) => {
         throw explainKubeError(error);
       }),
-    problem: () =>
-      failure ?? (views.length === 0 ? `No MysqlCluster in namespace ${access.namespace}` : null),
   };
-  const page = await serveStatusPage(port, () => views, source).catch((error: unknown) => {
+  const page = await serveStatusPage(port, views, source).catch((error: unknown) => {
     if (codeOf(error) !== 'EADDRINUSE') throw error;
     throw new PortInUseError(`Port ${port} is already in use: choose another one with --port`);
   });
   options.onListening(page.url);
-  while (await sleep(POLL_MS, true, { signal }).catch(() => false)) {
-    try {
-      views = await read();
-      failure = null;
-    } catch (error) {
-      // An old status must not look current.
-      views = [];
-      failure = `Cannot read the status: ${messageOf(error)}`;
-    }
-    page.update();
-  }
+  await aborted(signal);
   page.close();
   await Promise.all([...forwardings.values()].map(async (it) => await (await it).close()));
 }

@@ -2,34 +2,48 @@ import { HISTORY_SCRIPT } from './history-script.ts';
 import { escapeHtml } from './html.ts';
 import { STYLE } from './style.ts';
 
-/** Applies server-sent updates and shows the connection state. EventSource reconnects by itself. */
+/**
+ * Polls while the tab is visible. An event stream would not notice a frozen server, and would use up
+ * one of the six connections that a browser allows for all tabs.
+ */
 const SCRIPT = `
-const main = document.querySelector('main');
-const live = document.getElementById('live');
-const events = new EventSource('/events');
-const show = (text, kind) => { live.textContent = text; live.className = kind; };
+const [main, notice] = ['main', '#notice'].map((it) => document.querySelector(it));
 const started = new WeakSet();
-// A cluster's history stays in place, so that a selection in it survives the updates.
-const replace = (html) => {
-  const next = Object.assign(document.createElement('template'), { innerHTML: html }).content;
-  const [kept, fresh] = [main, next].map((it) => [...it.querySelectorAll('.history')]);
-  const keysOf = (frames) => frames.map((it) => it.dataset.cluster).join();
-  if (kept.length === 0 || keysOf(kept) !== keysOf(fresh)) main.replaceChildren(next);
-  else kept.forEach((frame, index) => {
-    for (const it of [...frame.parentNode.childNodes]) if (it !== frame) it.remove();
-    const nodes = [...fresh[index].parentNode.childNodes];
-    frame.before(...nodes.slice(0, nodes.indexOf(fresh[index])));
-    frame.after(...nodes.slice(nodes.indexOf(fresh[index]) + 1));
+let isPolling = false;
+// Nodes that have not changed stay in place, and so do the selection, the focus and the history.
+const patch = (parent, next) => {
+  const [before, after] = [parent, next].map((it) => [...it.childNodes]);
+  for (const it of before.slice(after.length)) it.remove();
+  after.forEach((node, index) => {
+    const old = before[index];
+    if (old === undefined) parent.append(node);
+    else if (!old.cloneNode().isEqualNode(node.cloneNode())) old.replaceWith(node);
+    else if (!old.dataset?.cluster) patch(old, node);
   });
+};
+const poll = async () => {
+  // A tab that returns must not show its old state.
+  if (document.hidden) main.style.visibility = 'hidden';
+  if (document.hidden || isPolling) return;
+  isPolling = true;
+  if (notice.hidden) notice.querySelector('time').textContent = new Date().toISOString().slice(0, 19).replace('T', ' ') + ' UTC';
+  const html = await fetch('/state', { signal: AbortSignal.timeout(5000) }).then((it) => (it.ok ? it.text() : null)).catch(() => null);
+  isPolling = false;
+  [notice.hidden, main.hidden] = [html !== null, html === null];
+  if (html === null || document.hidden) return;
+  main.style.visibility = '';
+  patch(main, Object.assign(document.createElement('template'), { innerHTML: html }).content);
   for (const frame of main.querySelectorAll('.history'))
     if (!started.has(frame)) { started.add(frame); startHistory(frame); }
 };
-events.addEventListener('update', (event) => {
-  const html = JSON.parse(event.data);
-  if (main.dataset.last !== html) { replace(html); main.dataset.last = html; }
-  show('live', 'good');
+main.addEventListener('click', ({ target }) => {
+  if (!target.matches('.copy')) return;
+  getSelection().selectAllChildren(target.previousSibling);
+  navigator.clipboard.writeText(target.previousSibling.textContent);
 });
-events.addEventListener('error', () => show('disconnected', 'bad'));
+document.addEventListener('visibilitychange', poll);
+setInterval(poll, 1000);
+poll();
 `;
 
 /** Renders the initial page. The Content Security Policy allows only elements with `nonce`. */
@@ -40,7 +54,9 @@ export function renderDocument(body: string, nonce: string, statusCommand: strin
 <meta name="color-scheme" content="light dark">
 <link nonce="${nonce}" rel="stylesheet" href="/uplot.css">
 <style nonce="${nonce}">${STYLE}</style></head>
-<body><div class="top"><h1>RadonDB MySQL</h1><span id="live">connecting</span></div>
+<body><h1>RadonDB MySQL</h1>
+<div id="notice" class="summary unknown" role="alert" hidden><h2>Unreachable since <time></time></h2>
+<p>The process that serves this page does not answer, so the state is unknown. The page keeps trying.</p></div>
 <main>${body}</main>
 <footer>Read-only, on this machine only. <code>${escapeHtml(statusCommand)}</code> shows the same in a terminal.</footer>
 <script nonce="${nonce}" src="/uplot.js"></script>

@@ -1,39 +1,52 @@
 /** The browser's code for the load chart, which uPlot draws. The server renders the tables. */
 export const HISTORY_SCRIPT = `
-const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue('--' + name);
+// uPlot calls these functions whenever it draws, so the colors follow the scheme.
+const colour = (name) => () => getComputedStyle(document.documentElement).getPropertyValue('--' + name);
 const WAIT_COLOURS = ['s5', 's0', 's3', 's4', 's1', 's2', 's7'];
 const MARKS = { failover: 'bad', crash: 'bad', switchover: 'accent', start: 'dim', backup: 'good' };
 const seconds = (time) => Date.parse(time) / 1000;
 
 function startHistory(frame) {
-  const [plot, legend, tables, members] = ['.plot', '.legend', '.report', 'select'].map((it) => frame.querySelector(it));
-  let hours = 1, chart = null, selected = null, asked = 0;
+  const [plot, legend, tables, members, form] = ['.plot', '.legend', '.report', 'select', 'form'].map((it) => frame.querySelector(it));
+  // The chart shows the last hours, or else the period of the form. The tables show the selection in it.
+  let hours = 1, period = null, selected = null, chart = null, asked = 0, isEdited = false;
   const isInUse = () => selected || plot.matches(':hover') || !getSelection().isCollapsed;
   // Only the answer to the latest question is shown.
-  const load = async ([since, until], show, isAutomatic) => {
+  const load = async ([since, until], isAutomatic) => {
     const question = ++asked;
     const query = new URLSearchParams({ cluster: frame.dataset.cluster, of: members.value, since, until });
-    const answer = await fetch('/history?' + query).then((it) => it.json(), () => ({ problem: 'Cannot reach the status page.' }));
+    const answer = await fetch('/history?' + query).then((it) => it.json()).catch(() => ({ problem: 'Cannot read the history. The page keeps trying.' }));
     // A new chart would cancel a drag that has begun meanwhile.
-    if (question !== asked || (isAutomatic && isInUse())) return;
-    if (answer.problem) { tables.textContent = answer.problem; chart?.destroy(); chart = null; legend.replaceChildren(); return; }
+    if (question !== asked || (isAutomatic && chart && isInUse())) return;
+    if (!selected || answer.problem) { chart?.destroy(); chart = null; legend.replaceChildren(); }
+    if (answer.problem) {
+      tables.textContent = answer.problem;
+      if (selected) [hours, period, selected] = [0, selected, null];
+      return;
+    }
     tables.innerHTML = answer.html;
-    show?.(answer);
+    if (!isAutomatic || !isEdited) for (const it of ['since', 'until']) form[it].value = answer[it].slice(0, 16);
+    chart ??= drawLoad(plot, legend, answer, (range) => range ? load(selected = range) : selected && refresh());
   };
   const refresh = (isAutomatic) => {
     selected = null;
-    for (const it of frame.querySelectorAll('button')) it.ariaPressed = Number(it.dataset.hours) === hours;
-    return load([Date.now() - hours * 3600000, Date.now()], (report) => {
-      chart?.destroy();
-      chart = drawLoad(plot, legend, report, (range) => range ? load(selected = range) : selected && refresh());
-    }, isAutomatic);
+    isEdited &&= isAutomatic;
+    for (const it of frame.querySelectorAll('[data-hours]')) it.ariaPressed = Number(it.dataset.hours) === hours;
+    load(hours ? [Date.now() - hours * 3600000, Date.now()] : period, isAutomatic);
   };
   frame.addEventListener('click', ({ target }) => { if (target.dataset.hours) { hours = Number(target.dataset.hours); refresh(); } });
   members.addEventListener('change', () => refresh());
+  form.addEventListener('input', () => { isEdited = true; });
+  form.addEventListener('submit', (event) => {
+    event.preventDefault();
+    [hours, period] = [0, [form.since, form.until].map((it) => it.valueAsNumber)];
+    refresh();
+  });
+  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => chart?.redraw(false));
   new ResizeObserver(() => plot.clientWidth > 200 && chart?.setSize({ width: plot.clientWidth, height: 220 })).observe(plot);
   const timer = setInterval(() => {
     if (!frame.isConnected) return clearInterval(timer);
-    if (!document.hidden && !isInUse() && (hours <= 6 || chart === null)) refresh(true);
+    if (!document.hidden && (chart === null || (hours > 0 && hours <= 6 && !isInUse()))) refresh(true);
   }, 15000);
   refresh();
 }
@@ -89,14 +102,14 @@ function drawMarks(chart, report) {
   ctx.save();
   ctx.font = 11 * devicePixelRatio + 'px system-ui, sans-serif';
   ctx.textBaseline = 'top';
-  ctx.fillStyle = colour('dim');
+  ctx.fillStyle = colour('dim')();
   ctx.globalAlpha = 0.15;
   for (const gap of report.gaps) ctx.fillRect(xOf(gap.since), top, Math.max(1, xOf(gap.until) - xOf(gap.since)), height);
   ctx.globalAlpha = 1;
   const labelled = {};
   for (const { at, kind } of report.events) {
     const x = Math.round(xOf(at));
-    ctx.fillStyle = colour(MARKS[kind]);
+    ctx.fillStyle = colour(MARKS[kind])();
     ctx.fillRect(x, top, devicePixelRatio, height);
     if (x - labelled[kind] < 6 * line) continue;
     labelled[kind] = x;

@@ -12,17 +12,16 @@ import {
 } from '@radondb/api/history';
 import { messageOf } from '@radondb/runtime';
 import { type Request, Router } from 'express';
-import type { ClusterView } from '../cluster/cluster-view.ts';
 import { type Html, html } from './html.ts';
 import { isOwnUser } from './own-user.ts';
-import type { PageSource } from './source.ts';
+import type { PageSource, ReadViews } from './source.ts';
 
 const MAX_STEPS = 360;
 const ROWS = 10;
 const LIBRARY = { '/uplot.js': 'uPlot.iife.min.js', '/uplot.css': 'uPlot.min.css' };
 const SPANS = { '15 min': 0.25, '1 h': 1, '6 h': 6, '24 h': 24, '7 days': 168 };
 
-export function historyRoutes(views: () => readonly ClusterView[], source: PageSource): Router {
+export function historyRoutes(views: ReadViews, source: PageSource): Router {
   const router = Router();
   for (const [path, name] of Object.entries(LIBRARY))
     router.get(path, async (_request, response) => {
@@ -35,11 +34,13 @@ export function historyRoutes(views: () => readonly ClusterView[], source: PageS
       void response.status(status).json({ problem });
     if (!(await isOwnUser(request.socket)))
       return refuse(403, 'Only the user who started this page can read the history.');
-    const cluster = views().find((it) => keyOf(it.cluster) === request.query['cluster'])?.cluster;
-    if (cluster === undefined) return refuse(404, 'There is no such cluster.');
     const options = optionsOf(request.query, Date.now());
     if (options === null) return refuse(400, 'Select a period within the last seven days.');
     try {
+      const cluster = (await views()).find(
+        (it) => keyOf(it.cluster) === request.query['cluster'],
+      )?.cluster;
+      if (cluster === undefined) return refuse(404, 'There is no such cluster.');
       const report = await source.history(cluster, options);
       response.json({ ...report, waitNames: WAIT_NAMES, html: renderReport(report).html });
     } catch (error) {
@@ -72,8 +73,12 @@ export function renderHistoryFrame(cluster: MysqlCluster): Html {
   return html`<div class="history" data-cluster="${keyOf(cluster)}">
     <div class="controls"><h4>Active sessions</h4>
       <select aria-label="Members"><option value="primary">Primary</option><option value="replicas">Replicas</option></select>
-      <small>Drag across the chart to select a period, and click to clear it.</small>${spans}</div>
-    <div class="plot"></div><div class="legend"></div><div class="report"></div></div>`;
+      <span>${spans}</span></div>
+    <div class="plot"></div><div class="legend"></div>
+    <form class="controls"><label>From <input type="datetime-local" name="since" required></label>
+      <label>Until <input type="datetime-local" name="until" required></label><button>Show period</button>
+      <small>Times are UTC. You can also drag across the chart, and click to clear the selection.</small></form>
+    <div class="report"></div></div>`;
 }
 
 function renderReport(report: HistoryReport): Html {

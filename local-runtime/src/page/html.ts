@@ -14,6 +14,11 @@ export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): 
   return { html: text };
 }
 
+/** Text to paste, with a button that copies it. */
+export function copyable(text: string, label: string): Html {
+  return html`<span class="copyable"><code>${text}</code><button class="copy" aria-label="Copy: ${label}">Copy</button></span>`;
+}
+
 function render(part: Part): string {
   if (typeof part === 'string') return escapeHtml(part);
   if (typeof part === 'number') return String(part);

@@ -1,13 +1,12 @@
 import { join } from 'node:path';
 import { isRecord } from '@radondb/api';
 import { codeOf } from '@radondb/runtime';
-import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { DataFolderLayout } from '../data-folder/layout.ts';
 import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { takeFreePort } from '../ports/free-port.ts';
 import { type StatusPage, serveStatusPage } from './server.ts';
-import type { PageSource } from './source.ts';
+import type { PageSource, ReadViews } from './source.ts';
 
 const FIRST_PORT = 13_380;
 
@@ -17,7 +16,7 @@ const FIRST_PORT = 13_380;
  */
 export async function serveKeptPage(
   layout: DataFolderLayout,
-  views: () => readonly ClusterView[],
+  views: ReadViews,
   source?: PageSource,
 ): Promise<StatusPage> {
   const file = join(layout.root, 'page.json');

@@ -18,6 +18,8 @@ export interface MemberLoad {
   readonly points: readonly LoadPoint[];
   /** The query counter at the last point. */
   readonly queries: number | null;
+  /** Whether it was a primary that accepts clients at the last point. */
+  readonly isOpen: boolean;
   /** Why the last reading failed. */
   readonly error: string | null;
 }
@@ -40,7 +42,11 @@ export function withReading(
     lagMs: lagSeconds === null ? null : lagSeconds * 1_000,
   };
   const kept = (before?.points ?? []).filter((it) => it.atMs >= atMs - HISTORY_MS);
-  return { points: [...kept, point], queries, error: 'error' in reading ? reading.error : null };
+  const isOpen = ['radondb_open', 'radondb_primary', 'radondb_mysqld_up'].every(
+    (it) => valueIn(text, it) === 1,
+  );
+  const error = 'error' in reading ? reading.error : null;
+  return { points: [...kept, point], queries, isOpen, error };
 }
 
 function rateOf(

@@ -4,6 +4,8 @@ import { type Loads, type MemberLoad, withReading } from './load-history.ts';
 import type { PageSource } from './source.ts';
 
 const SCRAPE_MS = 5_000;
+/** The page asks every second, so this gives a reading every two. */
+const PAUSE_MS = 1_200;
 
 /** Reads the members' metrics for the charts. A slow member does not delay the others. */
 export class LoadSampler {
@@ -19,10 +21,11 @@ export class LoadSampler {
     return this.#loads;
   }
 
-  /** Never rejects. A member whose previous reading has not ended is skipped. */
+  /** Never rejects. A member is skipped while its previous reading is running or recent. */
   async sample(member: MemberStatus): Promise<void> {
     const { name } = member;
-    if (this.#reading.has(name)) return;
+    const lastMs = this.#loads.get(name)?.points.at(-1)?.atMs ?? 0;
+    if (this.#reading.has(name) || Math.abs(Date.now() - lastMs) < PAUSE_MS) return;
     this.#reading.add(name);
     const reading = await this.#source.scrape(member, timeoutSignal(SCRAPE_MS)).then(
       (text) => ({ text }),

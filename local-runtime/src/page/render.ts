@@ -1,55 +1,56 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
-import { isTrue } from '@radondb/api';
-import type { ConditionType } from '@radondb/api/status';
-import {
-  describeLag,
-  describeRecoverable,
-  kindOf,
-  needsAttention,
-  unavailableMs,
-} from '@radondb/api/status';
+import { describeLag, kindOf, unavailableMs } from '@radondb/api/status';
 import type { ClusterView, MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
 import { renderHistoryFrame } from './history.ts';
 import { type Html, html } from './html.ts';
 import type { Loads } from './load-history.ts';
+import { renderOverview } from './overview.ts';
 import { LOCAL_SOURCE, type PageSource } from './source.ts';
-import { ms, renderTimeline } from './timeline.ts';
+import { type State, stateOf } from './state.ts';
+import { ms, renderTimeline, utc } from './timeline.ts';
 
 /** The number of recent changes of primary that are shown. */
 const SHOWN = 12;
 
-/** Renders the content of `<main>`, which is replaced on every update. */
+/**
+ * Renders the content of `<main>`. The browser patches it node by node, so a part that comes and goes
+ * has an element of its own around it.
+ */
 export function renderClusters(
   views: readonly ClusterView[],
   loads: Loads = new Map(),
   source: PageSource = LOCAL_SOURCE,
 ): string {
-  const problem = source.problem();
-  if (problem !== null) return html`<p class="problems">${problem}</p>`.html;
-  if (views.length === 0) return html`<p class="empty">Starting…</p>`.html;
-  return views.map((view) => renderCluster(view, loads, source).html).join('');
+  const states = views.map((view) => ({ view, state: stateOf(view, loads, Date.now()) }));
+  const links = states.map(
+    ({ view, state }, index) =>
+      html`<a class="${state.tone}" href="#c${index}"><b>${view.cluster.metadata.name}</b> ${state.headline}</a>`,
+  );
+  const sections = states.map(
+    ({ view, state }, index) =>
+      html`<section id="c${index}">${renderCluster(view, state, loads, source)}</section>`,
+  );
+  return html`<nav>${views.length > 1 ? links : []}</nav>${sections}`.html;
 }
 
-function renderCluster(view: ClusterView, loads: Loads, source: PageSource): Html {
+export function renderProblem(problem: string): string {
+  return html`<div class="summary unknown"><h2>No status</h2><p>${problem}</p></div>`.html;
+}
+
+function renderCluster(view: ClusterView, state: State, loads: Loads, source: PageSource): Html {
   const { cluster } = view;
-  const status = cluster.status ?? {};
-  const members = status.members ?? [];
-  const recoverable = describeRecoverable(status);
+  const { members = [], readyMembers = '–', epoch = '–' } = cluster.status ?? {};
   const names = members.map(({ name }) => name);
-  return html`<section>
-    <header><h2>${cluster.metadata.name}</h2>${badges(view)}
-      <dl class="facts">${fact('epoch', status.epoch ?? '–')}${fact('members', status.readyMembers ?? '–')}
-      ${roleFacts(view)}
-      ${recoverable === null ? html`` : fact('recoverable', recoverable)}</dl></header>
-    ${problems(view)}
+  return html`<div class="summary ${state.tone}">
+      <header><h2>${cluster.metadata.name} <span>${state.headline}</span></h2>
+      <dl class="facts">${roleFacts(view)}${fact('ready', readyMembers)}${fact('epoch', epoch)}</dl></header>
+      <ul>${state.causes.map((it) => html`<li>${it}</li>`)}</ul></div>
+    ${renderOverview(view, source, Date.now())}
     <div class="topology">${members.map((member) => memberCard(member, viewOf(view, member)))}</div>
-    ${renderCharts(names, loads)}
+    <div>${renderCharts(names, loads)}</div>
     ${renderHistoryFrame(cluster)}
-    ${endpoints(view, source)}
-    ${failovers(view.failovers)}
-    ${interruptions(view)}
-  </section>`;
+    <div>${failovers(view.failovers)}</div><div>${interruptions(view)}</div>`;
 }
 
 function roleFacts({ cluster: { status } }: ClusterView): Html {
@@ -61,27 +62,6 @@ function roleFacts({ cluster: { status } }: ClusterView): Html {
     ${fact('standby lag', describeLag(sites))}`;
 }
 
-function badges(view: ClusterView): Html {
-  const sites = view.cluster.status?.sites;
-  const badge = (type: ConditionType, words: readonly [string, string]): Html =>
-    isTrue(view.cluster, type)
-      ? html`<span class="badge good">${words[0]}</span>`
-      : html`<span class="badge bad">${words[1]}</span>`;
-  return html`${badge('Ready', ['Ready', 'Not ready'])}
-    ${sites?.role === 'Standby' ? html`<span class="badge">Standby of ${sites.active}</span>` : badge('Available', ['Accepting writes', 'No writes'])}
-    ${badge('Redundant', ['Redundant', 'Not redundant'])}`;
-}
-
-function problems(view: ClusterView): Html {
-  const bad = (view.cluster.status?.conditions ?? []).filter(
-    (it) => needsAttention(it) && it.message !== '',
-  );
-  if (bad.length === 0) return html``;
-  return html`<ul class="problems">${bad.map(
-    (it) => html`<li><b>${it.type}</b> ${it.message} <code>${it.reason}</code></li>`,
-  )}</ul>`;
-}
-
 function memberCard(member: MemberStatus, extra: MemberView | undefined): Html {
   const kind = cardKind(member, extra);
   const lag = member.role === 'primary' || member.lagMs === undefined ? '–' : ms(member.lagMs);
@@ -89,6 +69,7 @@ function memberCard(member: MemberStatus, extra: MemberView | undefined): Html {
     <h3>${member.name}<span class="role">${member.role}</span></h3>
     <p class="state"><i></i>${member.state}</p>
     <p class="why">${extra?.agentFailed === true ? extra.agent : member.why}</p>
+    <p class="why">${extra?.raftRole === 'leader' ? 'Its agent coordinates elections (raft leader). Any member can have that role.' : ''}</p>
     <dl>${fact('lag', lag)}${fact('MySQL', member.version ?? '–')}
     ${extra === undefined ? html`` : localFacts(member, extra)}</dl>
     ${member.errant === undefined ? html`` : html`<p class="errant">errant: <code>${member.errant}</code></p>`}
@@ -97,7 +78,7 @@ function memberCard(member: MemberStatus, extra: MemberView | undefined): Html {
 
 /** Only the local runtime knows these. */
 function localFacts({ local }: MemberStatus, extra: MemberView): Html {
-  return html`${fact('connections', extra.connections ?? '–')}${fact('raft', extra.raftRole ?? '–')}
+  return html`${fact('connections', extra.connections ?? '–')}
     ${fact('port', local?.mysqlPort ?? '–')}${fact('restarts', extra.restarts)}
     ${fact('mysqld pid', local?.mysqldPid ?? '–')}${fact('agent pid', local?.agentPid || '–')}`;
 }
@@ -106,18 +87,6 @@ function cardKind(member: MemberStatus, extra: MemberView | undefined): string {
   if (extra?.agentFailed === true || ['failed', 'unreachable'].includes(member.state)) return 'bad';
   if (member.state === 'primary') return 'primary';
   return member.state === 'following' ? 'good' : 'busy';
-}
-
-function endpoints(view: ClusterView, source: PageSource): Html {
-  const found = view.cluster.status?.endpoints;
-  if (found === undefined) return html``;
-  const { name } = view.cluster.metadata;
-  return html`<div class="endpoints">
-    <div><h4>Writes</h4><code>${found.primary}</code><small>follows the primary</small></div>
-    <div><h4>Reads</h4><code>${found.replicas}</code><small>balanced across replicas</small></div>
-    ${found.binlog === undefined ? html`` : html`<div><h4>Binary log</h4><code>${found.binlog}</code><small>follows the primary</small></div>`}
-    <div><h4>Connect</h4><code>${source.command(`mysql ${name}`)}</code><small>in a terminal</small></div>
-  </div>`;
 }
 
 function failovers(records: readonly FailoverRecord[]): Html {
@@ -144,7 +113,7 @@ function interruptions({ cluster }: ClusterView): Html {
       cause,
       unavailableMs: total,
     }) => html`<li><div class="what"><span class="cause" title="${cause}">${cause}</span>
-    <time datetime="${at}">${at.slice(0, 19).replace('T', ' ')} UTC</time><strong>${ms(total)}</strong></div></li>`,
+    <time datetime="${at}">${utc(at)}</time><strong>${ms(total)}</strong></div></li>`,
   );
   if (rows.length === 0) return html``;
   return html`<h4 class="timeline-title">Other periods without writes</h4><ol class="timeline">${rows}</ol>`;
@@ -161,7 +130,7 @@ function failoverRow(
   const who = record.from === null ? `${record.to ?? '…'}` : `${record.from} → ${record.to ?? '…'}`;
   return html`<li><div class="what"><span class="kind ${kindOf(record)}">${kindOf(record)}</span>
     <b>${who}</b><span class="cause" title="${record.cause}">${record.cause}</span>
-    <time datetime="${at}">${at.slice(0, 19).replace('T', ' ')} UTC</time>
+    <time datetime="${at}">${utc(at)}</time>
     <span class="epoch">epoch ${record.epoch}</span>
     <strong>${total === null ? unfinished : ms(total)}</strong></div>
     ${renderTimeline(record, options.scaleMs)}</li>`;

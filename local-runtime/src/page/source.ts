@@ -2,6 +2,10 @@
 import { MEMBER_PORTS, type MemberStatus, type MysqlCluster } from '@radondb/api';
 import type { HistoryReport, ReportOptions } from '@radondb/api/history';
 import { commandName } from '@radondb/runtime/command';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+
+/** Reads the current state. @throws an error whose message the page shows instead */
+export type ReadViews = () => Promise<readonly ClusterView[]>;
 
 export interface PageSource {
   /** A command line that the user can paste, for words such as `mysql demo`. */
@@ -9,8 +13,6 @@ export interface PageSource {
   /** The text of a member's metrics endpoint. */
   scrape(member: MemberStatus, signal: AbortSignal): Promise<string>;
   history(cluster: MysqlCluster, options: ReportOptions): Promise<HistoryReport>;
-  /** Why no status can be shown now; null if it can. */
-  problem(): string | null;
 }
 
 export const LOCAL_SOURCE: PageSource = {
@@ -21,7 +23,6 @@ export const LOCAL_SOURCE: PageSource = {
     return await fetchMetrics({ host, port: MEMBER_PORTS.metrics }, signal);
   },
   history: () => Promise.reject(new Error('The cluster is not running yet.')),
-  problem: () => null,
 };
 
 export async function fetchMetrics(

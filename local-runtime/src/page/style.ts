@@ -19,20 +19,27 @@ body { margin: 0 auto; padding: 24px; max-width: 1180px; background: var(--bg); 
   font: 14px/1.5 system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", sans-serif; }
 code, time, dd, .epoch { font-family: ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono", monospace; font-size: 12.5px; }
 h1, h2, h3, h4, p, dl, dd, ul, ol { margin: 0; padding: 0; }
-h1 { font-size: 17px; } h2 { font-size: 22px; letter-spacing: -.01em; } h4 { font-size: 12px; color: var(--dim); font-weight: 600; }
-.top { display: flex; justify-content: space-between; align-items: center; margin-bottom: 18px; color: var(--dim); }
-#live { font-size: 12px; } #live.good { color: var(--good); } #live.bad { color: var(--bad); }
-#live.good::before { content: "● "; }
-section { margin-bottom: 40px; }
-header { display: flex; flex-wrap: wrap; align-items: center; gap: 8px 10px; margin-bottom: 14px; }
-.badge { padding: 2px 10px; border-radius: 99px; font-size: 12px; font-weight: 600; }
-.badge.good { color: var(--good); background: var(--good-bg); } .badge.bad { color: var(--bad); background: var(--bad-bg); }
-.facts { display: flex; gap: 22px; margin-left: auto; }
+h1 { margin-bottom: 12px; font-size: 14px; color: var(--dim); } h4 { font-size: 12px; color: var(--dim); font-weight: 600; }
+h2 { font-size: 22px; letter-spacing: -.01em; overflow-wrap: anywhere; } h2 time, .tiles time { display: inline-block; font: inherit; }
+h2 span { display: inline-block; color: var(--tone); } h2 span::before { content: "●"; margin: 0 8px 0 6px; font-size: 14px; vertical-align: 3px; }
+.good { --tone: var(--good); --tint: var(--card); } .busy { --tone: var(--busy); --tint: var(--busy-bg); }
+.bad { --tone: var(--bad); --tint: var(--bad-bg); } .unknown { --tone: var(--dim); --tint: var(--card); }
+.unknown ~ .topology { filter: grayscale(1); }
+:focus-visible { outline: 2px solid var(--accent); outline-offset: 1px; }
+section, #notice, main > .summary { margin-bottom: 32px; }
+nav a { display: inline-block; margin: 0 8px 12px 0; padding: 3px 12px; border: 1px solid var(--line); border-radius: 99px; color: var(--tone); background: var(--tint); text-decoration: none; }
+.summary { padding: 14px 16px; border: 1px solid var(--line); border-radius: 12px; background: var(--tint); }
+.summary ul { list-style: none; } .summary li { margin-top: 10px; padding-top: 10px; border-top: 1px solid color-mix(in srgb, var(--dim) 22%, transparent); overflow-wrap: anywhere; }
+header { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 6px 24px; }
+.facts { display: flex; flex-wrap: wrap; gap: 4px 24px; }
 dt { color: var(--dim); font-size: 11.5px; } dd { overflow-wrap: anywhere; }
-.problems { list-style: none; margin: 0 0 14px; padding: 10px 14px; border-radius: 10px; background: var(--bad-bg); }
-.problems code { color: var(--dim); }
+.problems { margin: 6px 0; padding: 10px 14px; border-radius: 10px; background: var(--bad-bg); }
+.tiles { display: grid; grid-template-columns: repeat(4, minmax(0, 1fr)); gap: 1px; margin: 14px 0; overflow: hidden; background: var(--card); border: 1px solid var(--line); border-radius: 12px; }
+.tiles > div { padding: 10px 16px; outline: 1px solid var(--line); } .tiles .wide { grid-column: span 2; }
+.tiles p { font-size: 15px; font-weight: 600; } .tiles small { display: block; color: var(--dim); }
+.copyable { display: flex; align-items: center; gap: 2px 10px; } .copyable code { font-size: 13px; font-weight: 400; overflow-wrap: anywhere; user-select: all; }
 .topology { display: grid; grid-template-columns: repeat(auto-fit, minmax(270px, 1fr)); gap: 14px; }
-.member { background: var(--card); border: 1px solid var(--line); border-left: 4px solid var(--dim); border-radius: 12px; padding: 14px 16px; }
+.member { display: flex; flex-direction: column; background: var(--card); border: 1px solid var(--line); border-left: 4px solid var(--dim); border-radius: 12px; padding: 14px 16px; }
 .member h3 { display: flex; justify-content: space-between; align-items: baseline; font-size: 15px; }
 .role { font-size: 12px; font-weight: 500; color: var(--dim); }
 .member.primary { border-left-color: var(--accent); } .member.primary .role { color: var(--accent); font-weight: 700; }
@@ -40,13 +47,10 @@ dt { color: var(--dim); font-size: 11.5px; } dd { overflow-wrap: anywhere; }
 .state { font-weight: 600; margin-top: 2px; }
 .state i { display: inline-block; width: 8px; height: 8px; border-radius: 50%; margin-right: 7px; background: currentColor; }
 .primary .state { color: var(--accent); } .good .state { color: var(--good); } .busy .state { color: var(--busy); } .bad .state { color: var(--bad); }
-.why { color: var(--dim); min-height: 42px; overflow-wrap: anywhere; }
-.member dl { display: grid; grid-template-columns: repeat(4, auto); gap: 8px 14px; margin-top: 10px; padding-top: 10px; border-top: 1px solid var(--line); }
+.why { color: var(--dim); font-size: 13px; overflow-wrap: anywhere; } .why + .why { margin-bottom: 10px; }
+.member dl { display: grid; grid-template-columns: repeat(4, auto); gap: 8px 14px; margin-top: auto; padding-top: 10px; border-top: 1px solid var(--line); }
 .errant { color: var(--bad); margin-top: 8px; overflow-wrap: anywhere; }
-.endpoints { display: grid; grid-template-columns: repeat(auto-fit, minmax(220px, 1fr)); gap: 14px; margin: 14px 0 26px; }
-.endpoints > div { background: var(--card); border: 1px solid var(--line); border-radius: 12px; padding: 12px 16px; }
-.endpoints code { display: block; overflow-wrap: anywhere; font-size: 14px; } .endpoints small { color: var(--dim); }
-.timeline-title { margin-bottom: 8px; }
+.timeline-title { margin: 22px 0 8px; }
 .timeline { list-style: none; background: var(--card); border: 1px solid var(--line); border-radius: 12px; }
 .timeline li { padding: 12px 16px; } .timeline li + li { border-top: 1px solid var(--line); }
 .what { display: grid; grid-template-columns: auto auto minmax(0, 1fr) auto auto minmax(80px, auto); align-items: baseline; gap: 4px 12px; margin-bottom: 8px; }
@@ -68,8 +72,9 @@ svg { display: block; width: 100%; height: 14px; border-radius: 4px; background:
 .chart path { fill: none; stroke-width: 1.5; stroke-linejoin: round; vector-effect: non-scaling-stroke; }
 path.s0 { stroke: var(--s0); } path.s1 { stroke: var(--s1); } path.s2 { stroke: var(--s2); } path.s3 { stroke: var(--s3); } path.s4 { stroke: var(--s4); } path.s5 { stroke: var(--s5); } path.s6 { stroke: var(--s6); } path.s7 { stroke: var(--s7); }
 .history { margin-top: 14px; background: var(--card); border: 1px solid var(--line); border-radius: 12px; padding: 12px 16px; }
-.controls { display: flex; flex-wrap: wrap; align-items: center; gap: 6px; } .controls small { margin: 0 auto 0 6px; color: var(--dim); }
-.controls button, .controls select { font: inherit; font-size: 12px; padding: 2px 9px; color: var(--text); background: var(--bg); border: 1px solid var(--line); border-radius: 6px; cursor: pointer; }
+.controls { display: flex; flex-wrap: wrap; align-items: center; gap: 6px; } .controls span { display: flex; gap: 6px; margin-left: auto; }
+form.controls { margin-top: 10px; gap: 6px 12px; font-size: 12px; color: var(--dim); } form small { font-size: inherit; }
+button, select, input { flex: none; font: inherit; font-size: 12px; font-weight: 400; padding: 2px 9px; color: var(--text); background: var(--bg); border: 1px solid var(--line); border-radius: 6px; cursor: pointer; }
 .controls button[aria-pressed=true] { color: var(--accent); background: var(--accent-bg); font-weight: 600; }
 .history .u-select { background: var(--accent); opacity: .18; } .legend i.line { height: 5px; border-top: 1px dashed var(--text); border-radius: 0; }
 .report { margin-top: 10px; font-size: 13px; overflow-x: auto; }
@@ -77,6 +82,10 @@ path.s0 { stroke: var(--s0); } path.s1 { stroke: var(--s1); } path.s2 { stroke: 
 .report caption { text-align: left; font-weight: 600; } .report th { color: var(--dim); font-size: 11px; font-weight: 500; text-align: left; }
 .report th, .report td { padding: 3px 12px 3px 0; vertical-align: top; white-space: nowrap; border-bottom: 1px solid var(--line); }
 .report td:last-child { width: 100%; min-width: 260px; white-space: normal; overflow-wrap: anywhere; }
-.empty { color: var(--dim); } footer { color: var(--dim); font-size: 12px; }
-@media (max-width: 760px) { .what { display: flex; flex-wrap: wrap; } body { padding: 14px; } .facts { margin-left: 0; width: 100%; } .member dl { grid-template-columns: repeat(2, auto); } }
+footer { color: var(--dim); font-size: 12px; overflow-wrap: anywhere; }
+@media (max-width: 760px) {
+  body { padding: 12px; } h2 { font-size: 19px; } .what { display: flex; flex-wrap: wrap; } .cause { white-space: normal; } .controls span { margin-left: 0; }
+  .tiles { grid-template-columns: repeat(2, minmax(0, 1fr)); } .tiles > div { padding: 8px 12px; } .tiles > :not(.wide) .copyable { flex-wrap: wrap; }
+  button, select, input { min-height: 30px; }
+}
 `;

@@ -48,3 +48,7 @@ export function ms(value: number): string {
   if (value >= 10_000) return `${(value / 1_000).toFixed(1)} s`;
   return `${value < 10 && value % 1 !== 0 ? value.toFixed(1) : Math.round(value)} ms`;
 }
+
+export function utc(time: number | string): string {
+  return `${new Date(time).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}

@@ -23,7 +23,7 @@ test('a slow update of the chart does not cancel a selection that is being dragg
     ${renderHistoryFrame(cluster).html}
     <script>${HISTORY_SCRIPT} startHistory(document.querySelector('.history'))</script>`;
   const server = express()
-    .use(historyRoutes(() => [{ cluster }], { history }))
+    .use(historyRoutes(async () => [{ cluster }], { history }))
     .get('/', (_request, response) => response.send(body))
     .listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -114,17 +114,10 @@ test('the page is read-only, accepts only loopback host names and blocks externa
   assert.equal((await ask({}, 'POST')).status, 404);
 });
 
-test('an open page receives updates', async (t) => {
-  let view = VIEW;
-  const page = await serveStatusPage(0, () => [view]);
+test('an error replaces the status, and stays text', async (t) => {
+  const page = await serveStatusPage(0, () => Promise.reject(new Error('<refused>')));
   t.after(() => page.close());
-  const answer = await fetch(new URL('/events', page.url));
-  const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader();
-  assert.match((await reader.read()).value ?? '', /event: update\ndata: ".*demo-1/);
-  view = { ...VIEW, cluster: { ...VIEW.cluster, metadata: { name: 'other' } } };
-  page.update();
-  assert.match((await reader.read()).value ?? '', /other/);
-  await reader.cancel();
+  assert.match(await (await fetch(`${page.url}state`)).text(), /No status.*&#60;refused/);
 });
 
 test('the page shows a condition that reports a problem by being True', () => {
@@ -133,7 +126,7 @@ test('the page shows a condition that reports a problem by being True', () => {
     { type: 'TablesEmptied', status: 'True', reason: 'NonInnodbTables', message: 'shop.log' },
   ];
   const page = renderClusters([{ ...VIEW, cluster: { ...VIEW.cluster, status: { conditions } } }]);
-  assert.match(page, /TablesEmptied<\/b> shop\.log/);
+  assert.match(page, /<li>shop\.log/);
   assert.doesNotMatch(page, /All members are up/);
 });
 

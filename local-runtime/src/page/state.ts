@@ -1,0 +1,57 @@
+/** What clients can do now, and why. Pure. */
+import { isTrue, type MysqlCluster, notManagedCondition } from '@radondb/api';
+import { isMigrating, needsAttention } from '@radondb/api/status';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import { LONGEST_GAP_MS, type Loads } from './load-history.ts';
+
+export interface State {
+  readonly tone: 'good' | 'busy' | 'bad' | 'unknown';
+  readonly headline: string;
+  readonly causes: readonly string[];
+}
+
+/** While no writes are accepted, these conditions only repeat the cause. */
+const CONSEQUENCES: readonly string[] = ['Ready', 'Redundant', 'ReplicationHealthy'];
+
+export function stateOf(view: ClusterView, loads: Loads, nowMs: number): State {
+  const { cluster } = view;
+  const notManaged = notManagedCondition(cluster);
+  if (notManaged !== undefined)
+    return { tone: 'unknown', headline: 'State unknown', causes: [notManaged.message] };
+  const service = serviceOf(cluster);
+  const messages = (cluster.status?.conditions ?? [])
+    .filter((it) => needsAttention(it) && it.type !== 'Reconciling')
+    .filter((it) => service !== null || !CONSEQUENCES.includes(it.type))
+    .map(({ message }) => message);
+  const causes = [...new Set(messages)];
+  if (service === null) return { tone: 'bad', headline: 'No writes', causes };
+  const doubt = doubtOf(view, loads, nowMs);
+  if (doubt !== null)
+    return { tone: 'unknown', headline: 'State not confirmed', causes: [doubt, ...causes] };
+  return { tone: isTrue(cluster, 'Ready') ? 'good' : 'busy', headline: service, causes };
+}
+
+function serviceOf(cluster: MysqlCluster): string | null {
+  const sites = cluster.status?.sites;
+  if (isMigrating(cluster)) return 'Migrating';
+  if (sites?.role === 'Standby') return `Standby of ${sites.active}`;
+  if (!isTrue(cluster, 'Available')) return null;
+  return isTrue(cluster, 'ReadOnly') ? 'Read-only' : 'Accepting writes';
+}
+
+/**
+ * On Kubernetes, the status stays as it is while the controller is down, so a member's own metrics
+ * must confirm it. The local runtime computes the status from the members' answers.
+ */
+function doubtOf({ cluster, members }: ClusterView, loads: Loads, nowMs: number): string | null {
+  if (members.length > 0) return null;
+  const { sites, migration, primary } = cluster.status ?? {};
+  const isWritable = isTrue(cluster, 'Available');
+  const member = (isWritable ? primary : (sites?.lead ?? migration?.lead)) ?? 'no member';
+  const load = loads.get(member);
+  const reported = `According to the operator, ${member} serves clients`;
+  if (load === undefined || nowMs - (load.points.at(-1)?.atMs ?? 0) > LONGEST_GAP_MS)
+    return `${reported}. No member has confirmed that yet.`;
+  if (load.error !== null) return `${reported}, but it cannot be asked: ${load.error}`;
+  return load.isOpen || !isWritable ? null : `${reported}, but its metrics say that it does not.`;
+}
