@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { metadataLocks } from '@radondb/agent-client/activity';
 import { activityOf } from '../src/top/activity.ts';
 import { activityLines } from '../src/top/render.ts';
-import { metadataLocks } from '../src/top/sample.ts';
 import { silentTerminal } from './run-cli.ts';
 
 const OPTIONS = { sort: 'recent', limit: 10 } as const;

@@ -1,7 +1,7 @@
 /** What `top` shows, computed from two samples. It is also the JSON output. */
+import type { Digest, Lock, Sample, Session, Thread } from '@radondb/agent-client/activity';
 import { redactStatement } from '@radondb/api/logs';
 import { HOUSEKEEPING } from '@radondb/mysql/activity';
-import type { Digest, Lock, Sample, Session, Thread } from './sample.ts';
 
 export interface LockWait extends Pick<Lock, 'kind' | 'object'> {
   readonly waiter: Session;
@@ -136,7 +136,8 @@ function digestsOf(before: Sample, now: Sample, seconds: number): readonly Diges
     });
 }
 
-function shown({ isClient: _c, isApplier: _a, isRunning: _r, ...session }: Thread): Session {
+function shown(thread: Thread): Session {
+  const { isClient: _c, isApplier: _a, isRunning: _r, normalized: _n, ...session } = thread;
   return { ...session, statement: redactStatement(session.statement) };
 }
 

@@ -1,9 +1,9 @@
+import type { Session } from '@radondb/agent-client/activity';
 import { formatMs } from '@radondb/api/history';
 import { escapeControls } from '@radondb/api/logs';
 import { renderTable } from '../output/table.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Activity, DigestActivity, LockWait } from './activity.ts';
-import type { Session } from './sample.ts';
 
 type Table = readonly (readonly string[])[];
 type Section = readonly [name: string, header: readonly string[], rows: Table];

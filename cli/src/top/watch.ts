@@ -1,5 +1,6 @@
 /** Samples a server through the cluster's endpoint, or through the agent of a member. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type Sample, sampleOf } from '@radondb/agent-client/activity';
 import type { Login, MysqlCluster } from '@radondb/api';
 import { messageOf } from '@radondb/runtime';
 import type { Context } from '../context.ts';
@@ -10,7 +11,7 @@ import { withAccess } from '../kube/with-access.ts';
 import { withEndpoint } from '../with-endpoint.ts';
 import { type Activity, type ActivityOptions, activityOf } from './activity.ts';
 import { AGENT_CALL, withMemberAgent } from './member-agent.ts';
-import { type People, type Sample, sampleOf, takeSample } from './sample.ts';
+import { type People, takeSample } from './sample.ts';
 
 /** Errors 1040, 1203 and 1226. */
 const CONNECTION_LIMIT = /Too many connections|max_user_connections/;

@@ -7,7 +7,7 @@ import { MysqlUnreachableError } from '@radondb/mysql/client';
 import { sessionHandlers } from '../../../agent/src/features/sessions/handlers.ts';
 import { findApplierBlockers } from '../../../agent/src/ha/mysqld/sql/applier-blockers.ts';
 import { activityOf } from '../../../cli/src/top/activity.ts';
-import { sampleOf } from '../../../cli/src/top/sample.ts';
+import { sampleOf } from '../../../lib/agent-client/src/activity/sample.ts';
 import {
   type InterposedSandbox,
   noInterposedSandbox,

@@ -17,8 +17,18 @@ const activityRows = Type.Object({
   digests: rows,
   /** User names and the people whose personal accounts they are. */
   people: Type.Optional(rows),
+  /**
+   * InnoDB's transactions: the session, the record that it waits for, whether it keeps a snapshot,
+   * its changed rows, and the server's history list length. An agent of 0.6.0 omits them.
+   */
+  transactions: Type.Optional(rows),
 });
-const killRequest = Type.Object({ id: Type.Integer({ minimum: 1, maximum: 2 ** 32 }) });
+const id = Type.Integer({ minimum: 1, maximum: 2 ** 32 });
+/** The Kubernetes identity that the caller states, for the log. */
+const by = Type.Optional(Type.String({ maxLength: 1024 }));
+const killRequest = Type.Object({ id, by });
+const killManyRequest = Type.Object({ ids: Type.Array(id), isQueryOnly: Type.Boolean(), by });
+const rowsAnswer = Type.Object({ rows });
 const killAnswer = Type.Object({ user: Type.String() });
 
 export type ActivityRows = Static<typeof activityRows>;
@@ -28,3 +38,5 @@ export type KillSessionAnswer = Static<typeof killAnswer>;
 export const parseActivityRows = makeParser(activityRows, refusing('ActivityRows'));
 export const parseKillSessionRequest = makeParser(killRequest, refusing('KillSessionRequest'));
 export const parseKillSessionAnswer = makeParser(killAnswer, refusing('KillSessionAnswer'));
+export const parseKillSessionsRequest = makeParser(killManyRequest, refusing('KillSessions'));
+export const parseRowsAnswer = makeParser(rowsAnswer, refusing('RowsAnswer'));

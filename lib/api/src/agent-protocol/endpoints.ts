@@ -4,7 +4,13 @@
  */
 
 import { parseAccountsAnswer, parseAccountsRequest } from './accounts.ts';
-import { parseActivityRows, parseKillSessionAnswer, parseKillSessionRequest } from './activity.ts';
+import {
+  parseActivityRows,
+  parseKillSessionAnswer,
+  parseKillSessionRequest,
+  parseKillSessionsRequest,
+  parseRowsAnswer,
+} from './activity.ts';
 import {
   DONOR_WAIT_MS,
   parseBackupCheck,
@@ -206,6 +212,24 @@ export const AGENT_ENDPOINTS = {
     request: parseKillSessionRequest,
     answer: parseKillSessionAnswer,
   },
+  /** Closes sessions or cancels their statements. The answer has a row with the ID of each. */
+  killSessions: {
+    method: 'POST',
+    path: '/v1/sessions/kill-many',
+    callers: OPERATORS,
+    request: parseKillSessionsRequest,
+    answer: parseRowsAnswer,
+  },
+  /** The plan of a session's running statement: table, access type, key and estimated rows. */
+  explainSession: {
+    method: 'POST',
+    path: '/v1/sessions/explain',
+    callers: OPERATORS,
+    request: parseKillSessionRequest,
+    answer: parseRowsAnswer,
+  },
+  /** The largest users of the member's volume, and their bytes. */
+  space: { method: 'GET', path: '/v1/space', callers: OPERATORS, answer: parseRowsAnswer },
   /** A voter that is about to be removed stops acknowledging. */
   silence: {
     method: 'POST',

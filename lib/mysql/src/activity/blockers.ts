@@ -2,16 +2,13 @@
  * Finds the sessions at the head of lock queues, for the load history. It needs PROCESS. A queue of
  * n sessions has n² pairs in `data_lock_waits`, so that table is read only for single waiters.
  */
-import { type Blocker, UNKNOWN_STATEMENT } from '@radondb/api/history';
-import type { Query } from './live.ts';
-import { isConflict } from './locks.ts';
+import { type Blocker, isConflict, statementFrom, UNKNOWN_STATEMENT } from '@radondb/api/history';
 import {
   AWAITS_METADATA_LOCK,
-  DIGEST_TEXT,
-  IS_CALL,
+  LAST_CALL,
+  type Query,
   SELECT,
   STATEMENT_COLUMNS,
-  statementFrom,
   THREADS,
 } from './sessions.ts';
 
@@ -45,11 +42,6 @@ const METADATA_HOLDERS = `${SELECT} STRAIGHT_JOIN t.PROCESSLIST_ID, COALESCE(NUL
     AND h.OBJECT_NAME <=> w.OBJECT_NAME AND h.LOCK_STATUS = 'GRANTED'
   JOIN performance_schema.threads t ON t.THREAD_ID = h.OWNER_THREAD_ID
   WHERE NOT ${AWAITS_METADATA_LOCK} AND t.PROCESSLIST_ID IS NOT NULL ORDER BY t.PROCESSLIST_TIME DESC LIMIT 50`;
-
-/** The last command of an idle session may have been a ping, or the end of a prepared statement. */
-const LAST_CALL = `(SELECT ${DIGEST_TEXT} FROM performance_schema.events_statements_history s
-  WHERE s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0 AND (${IS_CALL} OR s.EVENT_NAME = 'statement/com/Execute')
-  ORDER BY s.EVENT_ID DESC LIMIT 1)`;
 
 /** The transactions that hold or want a lock. It is usually empty unless one of them waits. */
 export async function contendingTransactions(query: Query): Promise<readonly Transaction[]> {

@@ -4,11 +4,11 @@ import {
   type Period,
   type Statement,
   type StatementUse,
+  statementFrom,
   UNUSED,
 } from '@radondb/api/history';
-import type { Query } from './live.ts';
 import { HOUSEKEEPING } from './own-statements.ts';
-import { DIGEST_TEXT, HAS_DIGEST, IS_CALL, SELECT, statementFrom } from './sessions.ts';
+import { DIGEST_TEXT, HAS_DIGEST, IS_CALL, type Query, SELECT } from './sessions.ts';
 
 const TOP = 30;
 /** The most rows of one reading. Each keeps about 200 bytes in memory. */

@@ -1,7 +1,5 @@
 export * from './blockers.ts';
 export * from './counters.ts';
 export * from './live.ts';
-export * from './locks.ts';
-export * from './normalize.ts';
 export * from './own-statements.ts';
 export * from './sessions.ts';

@@ -1,8 +1,6 @@
 /** Reads the activity of one server from the Performance Schema. It needs only SELECT. */
 import type { ActivityRows } from '@radondb/api/agent-protocol';
-
-/** Runs a query, whose columns have distinct names. NULL is returned as the empty string. */
-export type Query = (sql: string) => Promise<string[][]>;
+import type { Query } from './sessions.ts';
 
 const IS_OWN = `(t.PROCESSLIST_USER LIKE 'radondb|_%' ESCAPE '|' OR t.PROCESSLIST_ID = CONNECTION_ID())`;
 const SERVER = `SELECT @@report_host, @@max_connections, VARIABLE_VALUE,

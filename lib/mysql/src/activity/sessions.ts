@@ -2,8 +2,7 @@
 import {
   OTHER_STATEMENTS,
   type Period,
-  type Statement,
-  statementOf,
+  statementFrom,
   sumOfUses,
   UNKNOWN_STATEMENT,
   UNUSED,
@@ -11,8 +10,9 @@ import {
   type WaitKind,
 } from '@radondb/api/history';
 import { isNotOperatorSql } from '@radondb/api/v1';
-import type { Query } from './live.ts';
-import { normalizeStatement } from './normalize.ts';
+
+/** Runs a query, whose columns have distinct names. NULL is returned as the empty string. */
+export type Query = (sql: string) => Promise<string[][]>;
 
 /**
  * A query that its caller has abandoned must not go on in the server. The name marks it as the
@@ -36,6 +36,10 @@ export const DIGEST_TEXT = `IF(CHAR_LENGTH(s.DIGEST_TEXT) > 1000,
 /** MySQL 9.7 also has digests for preparing and closing a statement. */
 export const IS_CALL =
   "s.DIGEST_TEXT NOT LIKE 'PREPARE %' AND s.DIGEST_TEXT NOT LIKE 'DEALLOCATE %'";
+/** The last command of an idle session may have been a ping, or the end of a prepared statement. */
+export const LAST_CALL = `(SELECT ${DIGEST_TEXT} FROM performance_schema.events_statements_history s
+  WHERE s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0 AND (${IS_CALL} OR s.EVENT_NAME = 'statement/com/Execute')
+  ORDER BY s.EVENT_ID DESC LIMIT 1)`;
 /** The columns for `statementFrom`. */
 export const STATEMENT_COLUMNS = `t.PROCESSLIST_DB AS db, IF(${HAS_DIGEST}, ${DIGEST_TEXT}, NULL) AS digested,
   IF(${HAS_DIGEST}, NULL, LEFT(COALESCE(t.PROCESSLIST_INFO, s.SQL_TEXT), 1024)) AS raw`;
@@ -58,13 +62,6 @@ function activeQuery(rowWaiters: readonly number[]): string {
         OR ${IS_APPLIER} AND t.PROCESSLIST_STATE NOT LIKE 'Waiting for an event from Coordinator') active
     GROUP BY db, IF(raw IS NULL, DIGEST, REGEXP_REPLACE(raw, '''[^'']*''|[0-9]+', ''))
     ORDER BY n DESC LIMIT 20`;
-}
-
-/** @param raw a text with literal values, which is used if MySQL has no digest */
-export function statementFrom(schema = '', digested = '', raw = ''): Statement {
-  // MySQL 9.7 marks the digests of prepared statements.
-  const text = digested.replace(/^EXECUTE (?!`)/, '') || normalizeStatement(raw);
-  return text === '' ? UNKNOWN_STATEMENT : statementOf(schema, text);
 }
 
 /**

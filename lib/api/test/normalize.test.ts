@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { normalizeStatement } from '../src/activity/normalize.ts';
+import { normalizeStatement } from '../src/history/normalize.ts';
 
 test('a prepared statement has the same text with and without its values', () => {
   const prepared = 'SELECT a1, `2b` FROM t3 WHERE a = ? AND b IN (?, ?) AND c IS NOT NULL LIMIT ?';

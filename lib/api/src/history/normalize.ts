@@ -1,4 +1,5 @@
 /** Removes the literal values from a statement that MySQL has no digest of. Pure. */
+import { type Statement, statementOf, UNKNOWN_STATEMENT } from './period.ts';
 
 /** A quoted name, a string, a comment, a word or a number. Each of them may be cut off. */
 const TOKEN =
@@ -7,6 +8,13 @@ const TOKEN =
 const CUT_BYTES = 1_020;
 /** A word that makes one literal with the string after it. */
 const INTRODUCER = /(?<![\w$])(?:[xbn]|_[a-z\d]+ ?)\?/gi;
+
+/** @param raw a text with literal values, which is used if MySQL has no digest */
+export function statementFrom(schema = '', digested = '', raw = ''): Statement {
+  // MySQL 9.7 marks the digests of prepared statements.
+  const text = digested.replace(/^EXECUTE (?!`)/, '') || normalizeStatement(raw);
+  return text === '' ? UNKNOWN_STATEMENT : statementOf(schema, text);
+}
 
 /** A text that is incomplete ends with ` ...`. */
 export function normalizeStatement(sql: string): string {
@@ -20,7 +28,12 @@ export function normalizeStatement(sql: string): string {
     if (/^['"].*\\['"]|^\/\*[!+].*['"]|^\$\w*\$$/s.test(token)) return tidied(`${text}? ...`);
     text += replacementOf(token);
   }
-  return tidied(text + sql.slice(from) + (Buffer.byteLength(sql) >= CUT_BYTES ? ' ...' : ''));
+  return tidied(text + sql.slice(from) + (utf8Length(sql) >= CUT_BYTES ? ' ...' : ''));
+}
+
+function utf8Length(text: string): number {
+  const doubled = text.replaceAll(/[\u0080-\u07ff\ud800-\udfff]/g, '..');
+  return doubled.replaceAll(/[\u0800-\uffff]/g, '...').length;
 }
 
 function replacementOf(token: string): string {
