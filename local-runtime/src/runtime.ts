@@ -6,7 +6,7 @@ import {
   seriesOf,
 } from '@radondb/api';
 import type { KubeClient } from '@radondb/kube';
-import { MachineError, NotFoundError, quote } from '@radondb/runtime/command';
+import { MachineError, NotFoundError } from '@radondb/runtime/command';
 import { readText } from '@radondb/runtime/files';
 import type { Logger } from 'pino';
 import { applyFile } from './cluster/apply-file.ts';
@@ -25,11 +25,7 @@ import { clientOf } from './control-plane/connection.ts';
 import { keptApiPort, saveApiPort } from './control-plane/kept-port.ts';
 import { ControlPlaneProcess } from './control-plane/supervise.ts';
 import { takeApiKind } from './data-folder/api-kind.ts';
-import {
-  type DataFolderLayout,
-  dataFolderLayout,
-  defaultDataFolder,
-} from './data-folder/layout.ts';
+import type { DataFolderLayout } from './data-folder/layout.ts';
 import { type Lock, takeLock } from './data-folder/lock.ts';
 import { openDataFolder } from './data-folder/open.ts';
 import { requireSpace } from './data-folder/space.ts';
@@ -37,9 +33,8 @@ import { writeFileAtomic } from './files/write-file-atomic.ts';
 import { createRuntimeLog } from './log.ts';
 import { type MachineOptions, startMachine } from './machine.ts';
 import { serveKeptPage } from './page/kept-port.ts';
-import { localHistory } from './page/local-history.ts';
+import { localSource } from './page/local-source.ts';
 import type { StatusPage } from './page/server.ts';
-import { LOCAL_SOURCE } from './page/source.ts';
 import { PodAddresses } from './pods/addresses.ts';
 import type { RunningNode } from './pods/run-node.ts';
 import { tokensOfKube, tokensOfOwnApi } from './pods/service-account.ts';
@@ -191,13 +186,8 @@ class RunningRuntime implements LocalRuntime {
     await writeFileAtomic(layout.kubeconfig, kubeconfig, { mode: 0o600 });
     const { client, close } = clientOf(api);
     this.#closeClient = close;
-    const isDefault = layout.root === dataFolderLayout(defaultDataFolder(env)).root;
-    const data = isDefault ? '' : ` --data ${quote(layout.root)}`;
-    this.#page = await serveKeptPage(layout, () => this.#currentViews(), {
-      ...LOCAL_SOURCE,
-      command: (words) => LOCAL_SOURCE.command(words + data),
-      history: localHistory(client, signal),
-    });
+    const source = localSource(client, layout.root, this.#options);
+    this.#page = await serveKeptPage(layout, () => this.#currentViews(), source);
     await dropCopiedWorkloads(layout, client, signal);
     await this.#applyOrResume(client, tools);
     const issueToken = kube ? tokensOfKube(api, this.#ended.signal) : tokensOfOwnApi(layout.api);

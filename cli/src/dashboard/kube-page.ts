@@ -1,4 +1,5 @@
 /** Serves the status page for the clusters of a Kubernetes namespace, with the user's permissions. */
+import { readFindings } from '@radondb/agent-client/activity';
 import { MEMBER_PORTS } from '@radondb/api';
 import type { ClusterView } from '@radondb/local-runtime';
 import { fetchMetrics, type PageSource, serveStatusPage } from '@radondb/local-runtime/page';
@@ -9,6 +10,7 @@ import type { KubeAccess } from '../kube/connect.ts';
 import { explainKubeError } from '../kube/explain-error.ts';
 import { type Forwarding, forwardPort } from '../kube/forward.ts';
 import { historyReport } from '../top/history.ts';
+import { withMemberAgent } from '../top/member-agent.ts';
 import { kubeView } from './kube-view.ts';
 
 export interface KubePageOptions {
@@ -47,6 +49,12 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
         throw new Error(forwarding.failure() ?? messageOf(error));
       });
     },
+    findings: (cluster) =>
+      readFindings(cluster, {
+        command: source.command,
+        kubectl: (words) => `kubectl ${words}${access.kubectlPlace}`,
+        withAgent: (member, work) => withMemberAgent(access, cluster, member, work),
+      }),
     history: (cluster, period) =>
       historyReport(access, cluster, period).catch((error: unknown) => {
         throw explainKubeError(error);

@@ -1,9 +1,15 @@
-/** Every user of a machine can connect to the loopback, but the history is not for all of them. */
+/** Every user of a machine can connect to the loopback, but the history and the findings are not for all of them. */
 import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 
+const verdicts = new WeakMap<Socket, Promise<boolean>>();
+
 /** Whether this process's user, or root, has opened the connection. Only Linux can tell. */
-export async function isOwnUser({ localPort, remotePort }: Socket): Promise<boolean> {
+export function isOwnUser(socket: Socket): Promise<boolean> {
+  return verdicts.getOrInsertComputed(socket, checkUser);
+}
+
+async function checkUser({ localPort, remotePort }: Socket): Promise<boolean> {
   if (process.platform !== 'linux') return true;
   const tables = ['/proc/net/tcp', '/proc/net/tcp6'].map((it) =>
     readFile(it, 'utf8').catch(() => ''),

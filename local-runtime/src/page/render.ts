@@ -1,11 +1,13 @@
+import type { ClientFinding } from '@radondb/agent-client/activity';
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
 import { describeLag, kindOf, unavailableMs } from '@radondb/api/status';
 import type { ClusterView, MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
 import { renderHistoryFrame } from './history.ts';
-import { type Html, html } from './html.ts';
+import { copyable, type Html, html } from './html.ts';
 import type { Loads } from './load-history.ts';
 import { renderOverview } from './overview.ts';
+import { type FindingsOf, unchecked } from './recent-findings.ts';
 import { LOCAL_SOURCE, type PageSource } from './source.ts';
 import { type State, stateOf } from './state.ts';
 import { ms, renderTimeline, utc } from './timeline.ts';
@@ -21,8 +23,13 @@ export function renderClusters(
   views: readonly ClusterView[],
   loads: Loads = new Map(),
   source: PageSource = LOCAL_SOURCE,
+  findingsOf: FindingsOf = () =>
+    unchecked('Only the user who started this page can check the clients.'),
 ): string {
-  const states = views.map((view) => ({ view, state: stateOf(view, loads, Date.now()) }));
+  const states = views.map((view) => ({
+    view,
+    state: stateOf(view, loads, findingsOf(view.cluster), Date.now()),
+  }));
   const links = states.map(
     ({ view, state }, index) =>
       html`<a class="${state.tone}" href="#c${index}"><b>${view.cluster.metadata.name}</b> ${state.headline}</a>`,
@@ -43,14 +50,18 @@ function renderCluster(view: ClusterView, state: State, loads: Loads, source: Pa
   const { members = [], readyMembers = '–', epoch = '–' } = cluster.status ?? {};
   const names = members.map(({ name }) => name);
   return html`<div class="summary ${state.tone}">
-      <header><h2>${cluster.metadata.name} <span>${state.headline}</span></h2>
+      <header><h2>${cluster.metadata.name} <i></i><span>${state.headline}</span></h2>
       <dl class="facts">${roleFacts(view)}${fact('ready', readyMembers)}${fact('epoch', epoch)}</dl></header>
-      <ul>${state.causes.map((it) => html`<li>${it}</li>`)}</ul></div>
+      <ul>${state.findings.map(finding)}</ul><ul>${state.causes.map((it) => html`<li>${it}</li>`)}</ul></div>
     ${renderOverview(view, source, Date.now())}
     <div class="topology">${members.map((member) => memberCard(member, viewOf(view, member)))}</div>
     <div>${renderCharts(names, loads)}</div>
     ${renderHistoryFrame(cluster)}
     <div>${failovers(view.failovers)}</div><div>${interruptions(view)}</div>`;
+}
+
+function finding({ message, advice, commands }: ClientFinding): Html {
+  return html`<li><b>${message}</b><p>${advice}</p>${commands.map((it) => copyable(it, it))}</li>`;
 }
 
 function roleFacts({ cluster: { status } }: ClusterView): Html {

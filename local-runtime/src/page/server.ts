@@ -7,6 +7,8 @@ import express, { type Express, type RequestHandler } from 'express';
 import { renderDocument } from './document.ts';
 import { historyRoutes } from './history.ts';
 import { LoadSampler } from './load-sampler.ts';
+import { isOwnUser } from './own-user.ts';
+import { recentFindings } from './recent-findings.ts';
 import { renderClusters, renderProblem } from './render.ts';
 import { LOCAL_SOURCE, type PageSource, type ReadViews } from './source.ts';
 
@@ -37,12 +39,13 @@ export async function serveStatusPage(
 /** All routes are read-only. Only requests start readings, so a closed page costs the members nothing. */
 function pageApp(readViews: ReadViews, source: PageSource): Express {
   const sampler = new LoadSampler(source);
-  const render = async (): Promise<string> => {
+  const findingsOf = recentFindings(source);
+  const render = async (isTrusted: boolean): Promise<string> => {
     try {
       const views = await readViews();
       for (const member of views.flatMap(({ cluster }) => cluster.status?.members ?? []))
         void sampler.sample(member);
-      return renderClusters(views, sampler.loads, source);
+      return renderClusters(views, sampler.loads, source, isTrusted ? findingsOf : undefined);
     } catch (error) {
       return renderProblem(messageOf(error));
     }
@@ -60,7 +63,7 @@ function pageApp(readViews: ReadViews, source: PageSource): Express {
     response.setHeader('cache-control', 'no-store');
     response.setHeader('x-content-type-options', 'nosniff');
     response.setHeader('referrer-policy', 'no-referrer');
-    const body = await render();
+    const body = await render(await isOwnUser(request.socket));
     const isWhole = request.path === '/';
     response
       .type('html')

@@ -1,4 +1,5 @@
 /** What differs between the page of a local runtime and that of a Kubernetes namespace. */
+import type { ClientFindings } from '@radondb/agent-client/activity';
 import { MEMBER_PORTS, type MemberStatus, type MysqlCluster } from '@radondb/api';
 import type { HistoryReport, ReportOptions } from '@radondb/api/history';
 import { commandName } from '@radondb/runtime/command';
@@ -12,6 +13,7 @@ export interface PageSource {
   command(words: string): string;
   /** The text of a member's metrics endpoint. */
   scrape(member: MemberStatus, signal: AbortSignal): Promise<string>;
+  findings(cluster: MysqlCluster): Promise<ClientFindings>;
   history(cluster: MysqlCluster, options: ReportOptions): Promise<HistoryReport>;
 }
 
@@ -22,6 +24,7 @@ export const LOCAL_SOURCE: PageSource = {
     if (host === undefined) throw new Error('its agent does not answer');
     return await fetchMetrics({ host, port: MEMBER_PORTS.metrics }, signal);
   },
+  findings: () => Promise.reject(new Error('The cluster is not running yet.')),
   history: () => Promise.reject(new Error('The cluster is not running yet.')),
 };
 

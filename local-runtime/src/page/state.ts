@@ -1,34 +1,60 @@
 /** What clients can do now, and why. Pure. */
+import type { ClientFinding, ClientFindings } from '@radondb/agent-client/activity';
 import { isTrue, type MysqlCluster, notManagedCondition } from '@radondb/api';
 import { isMigrating, needsAttention } from '@radondb/api/status';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { LONGEST_GAP_MS, type Loads } from './load-history.ts';
 
 export interface State {
-  readonly tone: 'good' | 'busy' | 'bad' | 'unknown';
+  /** `unchecked`: the members are well, but their clients may not be. */
+  readonly tone: 'good' | 'busy' | 'bad' | 'unchecked' | 'unknown';
   readonly headline: string;
+  readonly findings: readonly ClientFinding[];
   readonly causes: readonly string[];
 }
 
 /** While no writes are accepted, these conditions only repeat the cause. */
 const CONSEQUENCES: readonly string[] = ['Ready', 'Redundant', 'ReplicationHealthy'];
 
-export function stateOf(view: ClusterView, loads: Loads, nowMs: number): State {
+export function stateOf(
+  view: ClusterView,
+  loads: Loads,
+  clients: ClientFindings,
+  nowMs: number,
+): State {
   const { cluster } = view;
+  const { findings } = clients;
   const notManaged = notManagedCondition(cluster);
   if (notManaged !== undefined)
-    return { tone: 'unknown', headline: 'State unknown', causes: [notManaged.message] };
+    return { tone: 'unknown', headline: 'State unknown', findings, causes: [notManaged.message] };
   const service = serviceOf(cluster);
+  const told = [
+    'Reconciling',
+    'NotFollowing',
+    ...findings.flatMap((it) => it.explains),
+    ...(service ? [] : CONSEQUENCES),
+  ];
   const messages = (cluster.status?.conditions ?? [])
-    .filter((it) => needsAttention(it) && it.type !== 'Reconciling')
-    .filter((it) => service !== null || !CONSEQUENCES.includes(it.type))
-    .map(({ message }) => message);
-  const causes = [...new Set(messages)];
-  if (service === null) return { tone: 'bad', headline: 'No writes', causes };
+    .filter((it) => needsAttention(it) && !told.includes(it.type) && !told.includes(it.reason))
+    // The cards show the states of the members.
+    .map(({ message }) => message.replace(/ Member states: .*/s, ''));
+  const shown = { findings, causes: [...new Set([...messages, ...clients.unchecked])] };
+  const primary = cluster.status?.members?.find(({ role }) => role === 'primary')?.name;
+  const worst = findings.find(({ level, member }) => level === 'problem' && member === primary);
+  if (worst !== undefined && (service !== null || worst.kind === 'disk'))
+    return { ...shown, tone: 'bad', headline: worst.effect };
+  if (service === null) return { ...shown, tone: 'bad', headline: 'No writes' };
   const doubt = doubtOf(view, loads, nowMs);
   if (doubt !== null)
-    return { tone: 'unknown', headline: 'State not confirmed', causes: [doubt, ...causes] };
-  return { tone: isTrue(cluster, 'Ready') ? 'good' : 'busy', headline: service, causes };
+    return {
+      findings,
+      tone: 'unknown',
+      headline: 'State not confirmed',
+      causes: [doubt, ...shown.causes],
+    };
+  const isWell = isTrue(cluster, 'Ready') && findings.length === 0;
+  const tone = clients.unchecked.length > 0 ? 'unchecked' : 'good';
+  return { ...shown, tone: isWell ? tone : 'busy', headline: service };
 }
 
 function serviceOf(cluster: MysqlCluster): string | null {

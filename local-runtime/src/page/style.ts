@@ -21,15 +21,16 @@ code, time, dd, .epoch { font-family: ui-monospace, "SF Mono", Menlo, Consolas, 
 h1, h2, h3, h4, p, dl, dd, ul, ol { margin: 0; padding: 0; }
 h1 { margin-bottom: 12px; font-size: 14px; color: var(--dim); } h4 { font-size: 12px; color: var(--dim); font-weight: 600; }
 h2 { font-size: 22px; letter-spacing: -.01em; overflow-wrap: anywhere; } h2 time, .tiles time { display: inline-block; font: inherit; }
-h2 span { display: inline-block; color: var(--tone); } h2 span::before { content: "●"; margin: 0 8px 0 6px; font-size: 14px; vertical-align: 3px; }
+h2 i { display: inline-block; width: 11px; height: 11px; margin: 0 8px 2px 6px; border-radius: 50%; background: var(--tone); }
+h2 span { display: inline-block; color: var(--tone); } h2 span::first-letter { text-transform: uppercase; }
 .good { --tone: var(--good); --tint: var(--card); } .busy { --tone: var(--busy); --tint: var(--busy-bg); }
-.bad { --tone: var(--bad); --tint: var(--bad-bg); } .unknown { --tone: var(--dim); --tint: var(--card); }
+.bad { --tone: var(--bad); --tint: var(--bad-bg); } .unknown, .unchecked { --tone: var(--dim); --tint: var(--card); }
 .unknown ~ .topology { filter: grayscale(1); }
 :focus-visible { outline: 2px solid var(--accent); outline-offset: 1px; }
 section, #notice, main > .summary { margin-bottom: 32px; }
 nav a { display: inline-block; margin: 0 8px 12px 0; padding: 3px 12px; border: 1px solid var(--line); border-radius: 99px; color: var(--tone); background: var(--tint); text-decoration: none; }
 .summary { padding: 14px 16px; border: 1px solid var(--line); border-radius: 12px; background: var(--tint); }
-.summary ul { list-style: none; } .summary li { margin-top: 10px; padding-top: 10px; border-top: 1px solid color-mix(in srgb, var(--dim) 22%, transparent); overflow-wrap: anywhere; }
+.summary ul { list-style: none; } .summary b { font-weight: 600; } .summary .copyable { margin-top: 4px; } .summary li { margin-top: 10px; padding-top: 10px; border-top: 1px solid color-mix(in srgb, var(--dim) 22%, transparent); overflow-wrap: anywhere; }
 header { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 6px 24px; }
 .facts { display: flex; flex-wrap: wrap; gap: 4px 24px; }
 dt { color: var(--dim); font-size: 11.5px; } dd { overflow-wrap: anywhere; }

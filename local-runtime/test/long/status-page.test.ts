@@ -6,7 +6,7 @@ import { openBrowser, screenshot } from '../../../test/support/monitoring/browse
 import { skipWithout } from '../../../test/support/monitoring/programs.ts';
 import { eventually } from '../../../test/support/wait.ts';
 import { serveStatusPage } from '../../src/page/server.ts';
-import { aView, FAILING_OVER } from '../page/a-view.ts';
+import { aView, FAILING_OVER, LOCK, NO_FINDINGS } from '../page/a-view.ts';
 
 const MINUTE_MS = 60_000;
 const PHONE = { width: 375, height: 667 };
@@ -15,10 +15,12 @@ const DESKTOP = { width: 1180, height: 800 };
 describe('the status page', { skip: await skipWithout('chromium') }, () => {
   let [server, browser, page] = Array.of();
   let read = async () => [aView()];
+  let clients = NO_FINDINGS;
   const periods = [];
   const source = {
     command: (words) => `radondb ${words} --data '/home/ann/my data'`,
     scrape: async () => `mysql_global_status_questions ${Date.now() / 10}\n`,
+    findings: async () => clients,
     history: async (_cluster, options) => {
       periods.push(options);
       const entries = Array.from({ length: 40 }, (_, index) => ({
@@ -48,17 +50,28 @@ describe('the status page', { skip: await skipWithout('chromium') }, () => {
     server.close();
   });
 
-  it('has the state, the endpoints, the last outage and the last backup on the first screen', async () => {
+  it('has the state, the findings, the endpoints, the last outage and the last backup on the first screen', async () => {
+    clients = { findings: [LOCK], unchecked: [] };
+    await page.getByText(LOCK.message).waitFor();
     for (const size of [PHONE, DESKTOP]) {
       await page.setViewportSize(size);
-      for (const text of ['Accepting writes', ':13306', ':13307', '12 min ago', '5 h ago']) {
+      for (const text of [
+        LOCK.effect,
+        'kill-session',
+        ':13306',
+        ':13307',
+        '12 min ago',
+        '5 h ago',
+      ]) {
         const { y, height } = await page.getByText(text).boundingBox();
         assert.ok(y + height < size.height, `${text} at a width of ${size.width}`);
       }
       await page.waitForFunction('document.documentElement.scrollWidth <= innerWidth');
-      await screenshot(page, `healthy-${size.width}`);
+      await screenshot(page, `finding-${size.width}`);
     }
     assert.doesNotMatch(await page.locator('main').innerText(), /:\d\d\.\d{3}/);
+    clients = NO_FINDINGS;
+    await healthy().waitFor();
   });
 
   it('copies with the keyboard, and keeps the selection and the focus during a failover', async () => {

@@ -65,7 +65,7 @@ export function aCondition(type, status, reason, message) {
   return { type, status, reason, message };
 }
 
-const ELECTING = 'Epoch 3: choosing a primary.';
+const ELECTING = 'Epoch 3: choosing a primary. Member states: shop-0 is down.';
 export const FAILING_OVER = [
   aCondition('Available', 'False', 'FailoverInProgress', ELECTING),
   aCondition('Ready', 'False', 'FailoverInProgress', ELECTING),
@@ -73,3 +73,17 @@ export const FAILING_OVER = [
   aCondition('Redundant', 'False', 'VotersMissing', 'Losing another member would stop writes.'),
   aCondition('ReplicationHealthy', 'False', 'NotFollowing', 'shop-1 is fenced.'),
 ];
+
+export const NO_FINDINGS = { findings: [], unchecked: [] };
+
+export const LOCK = {
+  kind: 'locks',
+  member: 'shop-0',
+  level: 'problem',
+  effect: 'has 12 sessions blocked by a lock',
+  message:
+    'A row lock on app.orders blocks 12 sessions on shop-0. It is held by session 58 of <img>.',
+  advice: 'Close the session, which rolls back its transaction:',
+  commands: ['radondb kill-session shop shop-0 58'],
+  explains: ['DDLRunning'],
+};

@@ -136,7 +136,22 @@ test('the steps of a failover are shown in words', () => {
   assert.doesNotMatch(page, /drained/);
 });
 
-test('the history is refused to another user of the machine, and for a wrong period', async (t) => {
+test('only requests read the findings, all tabs share a reading, and a failure is shown', async (t) => {
+  const findings = t.mock.fn(() => Promise.reject(new Error('forbidden')));
+  const page = await serveStatusPage(0, () => [VIEW], { ...LOCAL_SOURCE, findings });
+  t.after(() => page.close());
+  const state = async () => await (await fetch(`${page.url}state`)).text();
+  let nowMs = 0;
+  t.mock.method(performance, 'now', () => nowMs);
+  assert.equal(findings.mock.callCount(), 0);
+  assert.match(await state(), /Checking the clients/);
+  assert.match(await state(), /Cannot check the clients: forbidden/);
+  assert.equal(findings.mock.callCount(), 1);
+  nowMs = 60_000;
+  assert.match(await state(), /Checking the clients/);
+});
+
+test('another user of the machine gets no history and no findings, and a wrong period is refused', async (t) => {
   const history = async () => assert.fail('no history may be read');
   const page = await serveStatusPage(0, () => [VIEW], { ...LOCAL_SOURCE, history });
   t.after(() => page.close());
@@ -147,7 +162,10 @@ test('the history is refused to another user of the machine, and for a wrong per
   // Only root can start a process as another user.
   if (process.getuid() !== 0) return;
   const { port } = new URL(page.url);
-  const ask = `exec 3<>/dev/tcp/127.0.0.1/${port}; printf 'GET /history HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3; cat <&3`;
-  const { stdout } = await promisify(execFile)('bash', ['-c', ask], { uid: 65_534, cwd: '/' });
-  assert.match(stdout, /^HTTP\/1.1 403.*Only the user who started/s);
+  const ask = async (path) => {
+    const script = `exec 3<>/dev/tcp/127.0.0.1/${port}; printf 'GET ${path} HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3; cat <&3`;
+    return (await promisify(execFile)('bash', ['-c', script], { uid: 65_534, cwd: '/' })).stdout;
+  };
+  assert.match(await ask('/history'), /^HTTP\/1.1 403.*Only the user who started/s);
+  assert.match(await ask('/state'), /Only the user who started this page can check the clients/);
 });

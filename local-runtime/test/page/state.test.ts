@@ -5,9 +5,9 @@ import { withReading } from '../../src/page/load-history.ts';
 import { renderOverview } from '../../src/page/overview.ts';
 import { LOCAL_SOURCE } from '../../src/page/source.ts';
 import { stateOf } from '../../src/page/state.ts';
-import { aCondition, aView, FAILING_OVER } from './a-view.ts';
+import { aCondition, aView, FAILING_OVER, LOCK, NO_FINDINGS } from './a-view.ts';
 
-const stateWith = (...conditions) => stateOf(aView({ conditions }), new Map(), 0);
+const stateWith = (...conditions) => stateOf(aView({ conditions }), new Map(), NO_FINDINGS, 0);
 const overviewOf = (view, nowMs = Date.now()) =>
   renderOverview(view, LOCAL_SOURCE, nowMs)
     .html.replaceAll(/<[^>]+>/g, ' ')
@@ -17,6 +17,7 @@ test('a failover is one sentence', () => {
   assert.deepEqual(stateWith(...FAILING_OVER), {
     tone: 'bad',
     headline: 'No writes',
+    findings: [],
     causes: ['Epoch 3: choosing a primary.'],
   });
 });
@@ -28,16 +29,27 @@ test('a read-only or unmanaged cluster is not said to accept writes', () => {
   assert.equal(stateWith(unmanaged).headline, 'State unknown');
 });
 
+test('a finding replaces the headline and the conditions that it explains', () => {
+  const ddl = aCondition('DisruptionAllowed', 'False', 'DDLRunning', 'Switchovers must wait.');
+  const stateFor = (clients) => stateOf(aView({ conditions: [ddl] }), new Map(), clients, 0);
+  const { tone, headline, causes } = stateFor({ findings: [LOCK], unchecked: [] });
+  assert.deepEqual([tone, headline, causes], ['bad', LOCK.effect, []]);
+  const ofReplica = stateFor({ findings: [{ ...LOCK, member: 'shop-1' }], unchecked: [] });
+  assert.deepEqual([ofReplica.tone, ofReplica.headline], ['busy', 'Accepting writes']);
+  assert.equal(stateFor({ findings: [], unchecked: ['Cannot check.'] }).tone, 'unchecked');
+});
+
 test('on Kubernetes, only recent metrics of the primary confirm that it accepts writes', () => {
   const view = { ...aView(), members: [] };
   const toneOf = (reading, nowMs = 1_000) =>
-    stateOf(view, new Map([['shop-0', withReading(undefined, 0, reading)]]), nowMs).tone;
+    stateOf(view, new Map([['shop-0', withReading(undefined, 0, reading)]]), NO_FINDINGS, nowMs)
+      .tone;
   const text = 'radondb_primary 1\nradondb_open 1\nradondb_mysqld_up 1\n';
   assert.equal(toneOf({ text }), 'good');
   assert.equal(toneOf({ text }, 60_000), 'unknown');
   assert.equal(toneOf({ text: text.replace('open 1', 'open 0') }), 'unknown');
   assert.equal(toneOf({ error: 'forbidden' }), 'unknown');
-  assert.equal(stateOf(view, new Map(), 0).tone, 'unknown');
+  assert.equal(stateOf(view, new Map(), NO_FINDINGS, 0).tone, 'unknown');
 });
 
 test('the last outage is the latest failover or interruption', () => {
