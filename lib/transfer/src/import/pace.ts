@@ -61,6 +61,8 @@ export class Pace {
     }
     // While all replicas lag, the read endpoint can lead to the primary.
     const query = `SELECT @@read_only AND NOT WAIT_FOR_EXECUTED_GTID_SET('${this.#executed}', ${PATIENCE_SECONDS})`;
+    // A lost node closes no connection.
+    using _timer = setTimeout(() => this.#replica?.close(), 2_000 * PATIENCE_SECONDS);
     return (await this.#replica.value(query)) === '1';
   }
 }

@@ -24,6 +24,8 @@ const LANES = 4;
 const GROUP_BYTES = 256 * 1024;
 /** A longer statement runs alone, which bounds the memory. */
 const LONGEST_BYTES = 4 * 1024 * 1024;
+/** A load balancer may cut an idle connection, so the lanes are opened again after this pause. */
+const IDLE_MS = 10_000;
 
 export type Connect = (endpoint: 'primary' | 'replicas') => Promise<ByteConnection>;
 
@@ -59,6 +61,7 @@ export class ParallelLoad {
   #table: Table | null = null;
   #steps: Step[] = [];
   #bytes = 0;
+  #submittedMs = 0;
   #settings: string | null | undefined;
 
   constructor(main: ByteConnection, connect: Connect, report: Report) {
@@ -130,6 +133,10 @@ export class ParallelLoad {
   /** The settings for a step, or null if the main connection must run it. */
   async #prepare(line: number): Promise<string | null> {
     if (this.#settings !== undefined) return this.#settings;
+    if (this.#lanes && this.isIdle && performance.now() > this.#submittedMs + IDLE_MS) {
+      await this.end();
+      this.#lanes = undefined;
+    }
     const query = `SELECT ${['autocommit', ...CARRIED].map((it) => `@@${it}`).join()}`;
     const [[autocommit, ...values] = []] = await this.#main.rows(query);
     const all = values.map(
@@ -171,6 +178,7 @@ export class ParallelLoad {
     // Ending the session rolls its group back, and releases the locks that a later one waits for.
     done.catch(() => lane.connection.close());
     this.#running.push({ table, done });
+    this.#submittedMs = performance.now();
   }
 
   async #finish(
@@ -201,10 +209,13 @@ export class ParallelLoad {
       report.serverWarned(step.line, step.warnings);
       report.completedLine = step.line;
     }
+    if (failure === undefined) return;
     try {
-      if (failure) leaveOut(failure.line, failure.error);
+      leaveOut(failure.line, failure.error);
+      // A statement that has failed keeps its metadata lock until its transaction ends.
+      await connection.run('ROLLBACK');
     } catch (error) {
-      this.failedLine = failure?.line ?? null;
+      this.failedLine = failure.line;
       throw error;
     }
   }
