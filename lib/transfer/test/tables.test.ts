@@ -263,7 +263,7 @@ describe('the triggers of a restored table', () => {
 describe('the pause of a swap', () => {
   const none = { dropped: 0, created: 0 };
   const work = { tables: 500, replaced: 500, triggers: none, crossingKeys: 0, trialMs: 0 };
-  const pause = (more) => describePause({ ...work, creationMs: 10_000, ...more });
+  const pause = (more) => describePause({ ...work, schema: 'shop', creationMs: 10_000, ...more });
 
   it('is announced if it is long and blocks a table that exists', () => {
     assert.match(pause()[0], /for about \d+ s, while MySQL moves 500 tables/);
@@ -276,5 +276,9 @@ describe('the pause of a swap', () => {
 
   it('is confirmed once, although each attempt has another estimate', () => {
     assert.equal(subjectOf(pause()[0]), subjectOf(pause({ creationMs: 99_000 })[0]));
+  });
+
+  it('is confirmed for each database', () => {
+    assert.notEqual(subjectOf(pause()[0]), subjectOf(pause({ schema: 'billing' })[0]));
   });
 });

@@ -1,13 +1,14 @@
 /** Estimates how long a swap locks its tables, from statements that this server has just run. Pure. */
+import { printable, quoteName } from '@radondb/mysql/sql';
 import { count } from '@radondb/runtime';
 
 /** A shorter pause needs no confirmation. */
 const LONG_PAUSE_MS = 5_000;
 /** Under LOCK TABLES, moving a table takes one to two times as long as creating it. */
 const CREATIONS_PER_MOVE = 1.5;
-const START = 'The swap will block reads and writes of the tables';
 
 export interface SwapWork {
+  readonly schema: string;
   readonly tables: number;
   readonly replaced: number;
   /** The triggers that are dropped, and those that are created. */
@@ -22,7 +23,7 @@ export interface SwapWork {
 
 /** A warning if the pause is long and affects a table that exists now. */
 export function describePause(work: SwapWork): string[] {
-  const { tables, replaced, triggers, crossingKeys, creationMs, trialMs } = work;
+  const { schema, tables, replaced, triggers, crossingKeys, creationMs, trialMs } = work;
   if (replaced + crossingKeys === 0) return [];
   const statements = triggers.dropped + triggers.created;
   const pauseMs =
@@ -30,11 +31,11 @@ export function describePause(work: SwapWork): string[] {
     (trialMs / (2 * triggers.created || 1)) * statements;
   if (pauseMs < LONG_PAUSE_MS) return [];
   return [
-    `${START} for about ${Math.round(pauseMs / 1_000)} s, while MySQL moves ${count(tables, 'table')} and creates ${count(triggers.created, 'trigger')}. To avoid that, restore fewer tables or pass --as NEW.`,
+    `The swap will block reads and writes of the tables in ${printable(quoteName(schema))} for about ${Math.round(pauseMs / 1_000)} s, while MySQL moves ${count(tables, 'table')} and creates ${count(triggers.created, 'trigger')}. To avoid that, restore fewer tables or pass --as NEW.`,
   ];
 }
 
 /** Equal for two warnings that need only one confirmation. Each attempt has another estimate. */
 export function subjectOf(warning: string): string {
-  return warning.startsWith(START) ? START : warning;
+  return warning.replace(/ for about \d+ s, while MySQL moves .*/, '');
 }

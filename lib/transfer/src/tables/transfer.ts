@@ -73,7 +73,7 @@ export class Transfer {
     const trial = await this.#tryDefinitions(plan, swap);
     const moves = await this.#countMoves(plan, swap, destination.catalog);
     await this.#options.confirm(
-      describePause({ ...trial, ...moves, creationMs: staged.creationMs }),
+      describePause({ schema, ...trial, ...moves, creationMs: staged.creationMs }),
     );
     this.progress = () => staged.progress();
     await staged.fill();
