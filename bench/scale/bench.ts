@@ -9,6 +9,7 @@ import { createKeys, findArchived } from '../../test/support/backup/restore-demo
 import { adminOf } from '../../test/support/cluster/agent-login.ts';
 import { connectMysql } from '../../test/support/cluster/profile.ts';
 import { DemoCluster } from '../../test/support/cluster/radondb-command.ts';
+import type { Connection } from '../../test/support/mysql/mysql2.ts';
 import { Site } from '../../test/support/sites/site.ts';
 import type * as Inputs from './inputs.ts';
 import { type CommandUsage, Meter, run, type Usage } from './measure.ts';
@@ -30,6 +31,17 @@ export interface Row {
 }
 
 const RADONDB = join(import.meta.dirname, '../../bin/radondb');
+
+/** Resolves to the rows of the last statement. */
+async function runAndEnd(session: Connection, statements: readonly string[]) {
+  let rows = [];
+  try {
+    for (const sql of statements) [rows] = await session.query({ sql, rowsAsArray: true });
+  } finally {
+    await session.end();
+  }
+  return rows;
+}
 
 export class Bench implements AsyncDisposable {
   readonly meter = new Meter();
@@ -83,29 +95,17 @@ export class Bench implements AsyncDisposable {
     this.#running = null;
   }
 
-  /** As the application, in one session. Resolves to the rows of the last statement. */
+  /** As the application, in one session. */
   async sql(statements: readonly string[], database = 'bench', login?: object) {
     const session = await connectMysql({ ...(login ?? (await this.demo.login())), database });
-    let rows = [];
-    try {
-      for (const sql of statements) [rows] = await session.query({ sql, rowsAsArray: true });
-    } finally {
-      await session.end();
-    }
-    return rows;
+    return await runAndEnd(session, statements);
   }
 
   /** With all privileges. */
   async administer(statements: readonly string[]) {
     const { name, local } = await this.demo.member(String((await this.demo.status()).primary));
     const session = await adminOf(this.demo, name, local.mysqlAddress);
-    let rows = [];
-    try {
-      for (const sql of statements) [rows] = await session.query({ sql, rowsAsArray: true });
-    } finally {
-      await session.end();
-    }
-    return rows;
+    return await runAndEnd(session, statements);
   }
 
   /** Waits until the archive has everything, so that the archiver is idle during a measurement. */

@@ -3,7 +3,7 @@
  * takes the size of a row. SQL runs in the empty database `bench`.
  */
 import { writeFile } from 'node:fs/promises';
-import { writeDump } from '../import/dump-file.ts';
+import { ROW_BYTES, writeDump } from '../import/dump-file.ts';
 
 export interface Schema {
   readonly create: readonly string[];
@@ -65,7 +65,7 @@ export function schemas(count: number): Schema {
   return { create: create.flat() };
 }
 
-/** The table must be named `orders`. A row has about 250 bytes. */
+/** The table must be named `orders`, and have the column `customer`. A row has about 250 bytes. */
 export function rows(count: number): Schema {
   const batches = times(Math.ceil(count / BATCH), (at) => {
     const [from, to] = [at * BATCH + 1, Math.min(count, (at + 1) * BATCH)];
@@ -93,7 +93,10 @@ export const tablesScript = (file: string, count: number) => script(file, tables
 
 export const routinesScript = (file: string, count: number) => script(file, routines(count).create);
 
-export const rowsScript = (file: string, kilobytes: number) => writeDump(file, kilobytes * 1_000);
+export function rowsScript(file: string, kilobytes: number): Promise<void> {
+  const count = Math.ceil((kilobytes * 1_000) / ROW_BYTES);
+  return writeDump(file, { tables: 1, rows: count, statementBytes: 1_000_000 });
+}
 
 export function singleRowsScript(file: string, count: number): Promise<void> {
   const inserts = times(count, (at) => `INSERT INTO \`t0\` VALUES (${at + 1},${at},'row ${at}')`);
