@@ -37,7 +37,10 @@ test('--type searches the rotated file too, and --lines counts only matching rec
     lines(record(undefined, 2_000, 'old agent'), record('agent', 1_500, 'new agent'), ...noise),
     lines(record('error', 9_000, 'disk full')),
   );
-  assert.match((await logs('--type', 'error')).out, /^\S+ demo-0 info {2}disk full type=error\n$/);
+  assert.match(
+    (await logs('--type', 'error')).out,
+    /^\S+ demo-0 info {2}disk full source=mysqld\n$/,
+  );
   assert.match((await logs('--type', 'agent')).out, /^.* old agent\n.* new agent\n$/);
   assert.equal((await logs()).out.match(/slow query/g)?.length, 200);
   assert.equal((await logs('--since', '1m')).out.match(/\n/g)?.length, 303);

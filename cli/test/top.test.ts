@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { metadataLocks } from '@radondb/agent-client/activity';
 import { activityOf } from '../src/top/activity.ts';
 import { activityLines } from '../src/top/render.ts';
+import { selectSessions } from '../src/top/select-sessions.ts';
 import { silentTerminal } from './run-cli.ts';
 
 const OPTIONS = { sort: 'recent', limit: 10 } as const;
@@ -24,6 +25,8 @@ const sessions = (...all) =>
       {
         id,
         user: 'app',
+        host: '10.0.0.7',
+        digest: 'ab',
         schema: 'shop',
         command: 'Query',
         state: 'updating',
@@ -84,9 +87,9 @@ test('the screen fits its height and shows neither passwords nor escapes', () =>
   const statement = "SELECT\n\u001b[2J 1 FROM u WHERE password = 'hunter2'";
   const many = sessions(...Array.from({ length: 10 }, () => ({ statement })));
   const activity = activityOf(aSample(), aSample({ atMs: 1_000, sessions: many }), OPTIONS);
-  const lines = activityLines('demo', activity, silentTerminal(), 8);
-  assert.equal(lines.length, 8);
-  assert.match(lines.at(-1), /SELECT \\u001b\[2J 1 FROM u WHERE password = <redacted>$/);
+  const lines = activityLines('demo', activity, silentTerminal(), 12);
+  assert.equal(lines.length, 12);
+  assert.match(lines[7], /SELECT \\u001b\[2J 1 FROM u WHERE password = <redacted>$/);
 });
 
 test('running DDL and a blocked applier are shown, but not workers that wait for each other', () => {
@@ -119,4 +122,43 @@ test("idle sessions are listed near the limit, to which the operator's connectio
   };
   assert.match(screen(151), /150 more used by the operator.*Idle sessions/);
   assert.doesNotMatch(screen(20), /Idle/);
+});
+
+test('the screen has hosts, counts by account, rows for each call and the progress of DDL', () => {
+  const state = 'alter table (read PK and internal sort)';
+  const all = sessions(
+    { isProxied: true, state, progressPercent: 42 },
+    { isProxied: true, command: 'Sleep' },
+  );
+  const scan = (calls, rowsExamined) => [{ ...digest('scan', calls, 1), rowsExamined }];
+  const now = aSample({ atMs: 1_000, sessions: all, digests: scan(12, 1_010) });
+  const activity = activityOf(aSample({ digests: scan(10, 10) }), now, OPTIONS);
+  assert.match(
+    activityLines('demo', activity, silentTerminal()).join('\n'),
+    /42% alter table \(read PK and internal sort\).*app +10\.0\.0\.7 \(proxy\) +2 +1\n.* 500 +scan/s,
+  );
+});
+
+test("a selection needs all selectors to match, and spares the operator's sessions and replication", () => {
+  const all = sessions(
+    { command: 'Sleep', seconds: 90 },
+    { command: 'Sleep', seconds: 2, transactionSeconds: 90 },
+    { seconds: 90, host: '10.0.0.8' },
+    { user: 'report', digest: 'cd' },
+    { isClient: false, seconds: 90 },
+    { command: 'Binlog Dump GTID', seconds: 90 },
+  );
+  for (const [selectors, ids] of [
+    [{ user: 'app' }, [0, 1, 2]],
+    [{ user: '' }, []],
+    [{ user: 'app', host: '10.0.0.8' }, [2]],
+    [{ idle: 60_000 }, [0]],
+    [{ olderThan: 60_000 }, [1, 2]],
+    [{ olderThan: 60_000, query: true }, [2]],
+    [{ digest: 'ab' }, [2]],
+  ])
+    assert.deepEqual(
+      selectSessions({ sessions: all }, selectors).map((it) => it.id),
+      ids,
+    );
 });

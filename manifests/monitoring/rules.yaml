@@ -85,7 +85,7 @@ spec:
             severity: critical
           annotations:
             summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not accept writes: the disk of its primary is full"
-            description: Increase spec.storage.size or free space on the volume. Writes resume automatically.
+            description: Run kubectl radondb status {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}, which shows what uses the space. Increase spec.storage.size or free space on the volume. Writes resume automatically.
             runbook: docs/runbook/availability.md#radondbdiskfull
         - alert: RadonDBDiskUnhealthy
           expr: radondb_finding{type="DiskHealthy"} > 0
@@ -356,7 +356,7 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of max_connections"
-            description: At the limit, new clients get error 1040. Run kubectl radondb top to see the sessions, then shrink the connection pools or raise max_connections.
+            description: At the limit, new clients get error 1040. Run kubectl radondb status {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}, which names the account and the command that closes its sessions. Then shrink the connection pools or raise max_connections.
             runbook: docs/runbook/server.md#radondbconnectionsnearlimit
         - alert: RadonDBDiskFullSoon
           expr: predict_linear(radondb_volume_available_bytes[6h], 24 * 3600) < 0 and radondb_volume_available_bytes / radondb_volume_capacity_bytes < 0.4
@@ -373,7 +373,7 @@ spec:
             severity: warning
           annotations:
             summary: A transaction on {{ $labels.namespace }}/{{ $labels.pod }} has been open for {{ $value | humanizeDuration }}
-            description: It can hold locks, keeps undo logs from being purged, and can block a switchover. Run kubectl radondb top to find its session.
+            description: It can hold locks, keeps undo logs from being purged, and can block a switchover. Run kubectl radondb status {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}, which names its session and the command that closes it.
             runbook: docs/runbook/server.md#radondblongtransaction
         - alert: RadonDBCertificateExpires
           expr: min by (namespace, cluster, mysql_cluster) (radondb_certificate_expiry_timestamp_seconds) - time() < 30 * 86400

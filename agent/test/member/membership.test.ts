@@ -101,6 +101,25 @@ suite('the open primary', () => {
     assert.equal(cluster.state.config.w, 1);
   });
 
+  test('logs a step that keeps failing once', async (t) => {
+    const harness = await aPrimary(t, 'A', 'B');
+    const logs = [
+      t.mock.method(harness.context.log, 'info'),
+      t.mock.method(harness.context.log, 'warn'),
+    ];
+    const change = t.mock.method(harness.raft, 'changeMembership', () =>
+      Promise.reject(new Error('full')),
+    );
+    harness.raft.commit(wanted(1, 'A', 'B', 'C'));
+    for (const name of 'BC') follows(harness, name);
+    await eventually('three attempts', () => change.mock.callCount() >= 3);
+    const lines = logs.flatMap(({ mock }) => mock.calls.map((it) => it.arguments[1]));
+    assert.deepEqual(
+      lines.filter((it) => it.startsWith('changing the cluster')),
+      ['changing the cluster membership', 'changing the cluster membership failed; retrying'],
+    );
+  });
+
   test('does not remove a voter until the remaining one receives new writes', async (t) => {
     const harness = await aPrimary(t, 'A', 'B', 'C');
     const { raft, context } = harness;

@@ -11,6 +11,7 @@ import { checkStorage } from '../doctor/check-storage.ts';
 import { checkWebhook } from '../doctor/check-webhook.ts';
 import { type Finding, ok } from '../doctor/finding.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
+import { isOfThisMachine } from '../kube/agent.ts';
 import { listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
@@ -67,12 +68,6 @@ async function examine(access: KubeAccess, options: Options): Promise<readonly F
   ];
 }
 
-/** The kubeconfig of `npm start`, also of one with a real API server (`--kube`). */
-function isOfThisMachine({ config }: KubeAccess): boolean {
-  const server = config.getCurrentCluster()?.server ?? '';
-  return config.getCurrentContext() === 'radondb' && /^https:\/\/127\./.test(server);
-}
-
 async function serverVersion({ transport, call }: KubeAccess): Promise<string> {
   const { signal, timeoutMs } = call;
   const request = { method: 'GET', path: '/version', signals: [signal], timeoutMs } as const;
@@ -84,9 +79,10 @@ const SIGNS = { ok: 'ok', warning: '!', problem: 'X' } as const;
 const COLOURS = { ok: 'green', warning: 'yellow', problem: 'red' } as const;
 
 function render(findings: readonly Finding[], terminal: Terminal): string {
-  const lines = findings.flatMap(({ level, check, message, todo }) => [
+  const lines = findings.flatMap(({ level, check, message, todo, commands = [] }) => [
     `${terminal.paint(COLOURS[level], SIGNS[level].padEnd(2))} ${check}: ${message}`,
     ...(todo === null ? [] : [`   ${terminal.paint('cyan', '→')} ${todo}`]),
+    ...commands.map((it) => `     ${it}`),
   ]);
   const problems = counted(findings, 'problem');
   const warnings = counted(findings, 'warning');

@@ -1,3 +1,4 @@
+import type { ClientFindings } from '@radondb/agent-client/activity';
 import { isTrue, type MysqlCluster } from '@radondb/api';
 import {
   type ClusterView,
@@ -9,17 +10,20 @@ import {
   readAppliedSpec,
   readLastStatus,
 } from '@radondb/local-runtime';
+import { messageOf } from '@radondb/runtime';
 import { NotFoundError } from '@radondb/runtime/command';
 import { Command } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { isKube, withKubeOptions } from '../kube/kube-options.ts';
+import { withAccess } from '../kube/with-access.ts';
 import { withLocalCommands } from '../local-commands.ts';
 import { requireCluster } from '../login.ts';
 import { clusterLines } from '../output/cluster-table.ts';
-import { formatted, objectOf, outputOption, type StatusFormat } from '../output/status-format.ts';
+import { formatted, objectOf, outputOption } from '../output/status-format.ts';
 import { upCommandFor } from '../require-runtime.ts';
-import { type KubeStatusOptions, kubeStatus, watchStatus } from './kube-status.ts';
+import { findingsOf } from '../status/client-findings.ts';
+import { type KubeStatusOptions, keptFindings, kubeStatus, watchStatus } from './kube-status.ts';
 
 export function statusCommand(context: Context): Command {
   return withKubeOptions(
@@ -35,8 +39,8 @@ export function statusCommand(context: Context): Command {
     if (isKube(context, options)) return await kubeStatus(context, name, options);
     const layout = layoutOf(context, options);
     if (name !== undefined) await requireCluster(layout, name);
-    if (options.watch === true) await watch(context, layout, name, options.output);
-    else await showOnce(context, layout, name, options.output);
+    if (options.watch === true) await watch(context, layout, name, options);
+    else await showOnce(context, layout, name, options);
   });
 }
 
@@ -44,12 +48,12 @@ async function showOnce(
   context: Context,
   layout: DataFolderLayout,
   name: string | undefined,
-  format: StatusFormat,
+  options: KubeStatusOptions,
 ): Promise<void> {
   const { terminal } = context;
   const views = await runningViews(layout, name);
   if (views !== null) {
-    terminal.out(render(views, format, context, layout));
+    terminal.out(await renderer(context, layout, options)(views));
     return;
   }
   const last = await lastViews(layout, name);
@@ -61,7 +65,7 @@ async function showOnce(
   terminal.err(
     `Nothing is running on ${layout.root}: start it with "${upCommandFor(layout)}". Last known status:\n`,
   );
-  terminal.out(render(last, format, context, layout, false));
+  terminal.out(await renderer(context, layout, options)(last, false));
   if (last.some(({ cluster }) => isTrue(cluster, 'Stalled')))
     terminal.err(
       'Start it first, and run the advised command in a second terminal while "up" waits.\n',
@@ -73,12 +77,13 @@ async function watch(
   context: Context,
   layout: DataFolderLayout,
   name: string | undefined,
-  format: StatusFormat,
+  options: KubeStatusOptions,
 ): Promise<void> {
-  await watchStatus(context.terminal, format, async () => {
+  const render = renderer(context, layout, options);
+  await watchStatus(context.terminal, options.output, async () => {
     const views = await runningViews(layout, name);
     if (views === null) return `Nothing is running on ${layout.root}\n`;
-    return render(views, format, context, layout);
+    return await render(views);
   });
 }
 
@@ -114,15 +119,21 @@ async function lastViews(
     .map((cluster) => ({ cluster, members: [], failovers: [] }));
 }
 
-function render(
-  views: readonly ClusterView[],
-  format: StatusFormat,
-  context: Context,
-  layout: DataFolderLayout,
-  isRunning = true,
-): string {
-  return formatted(format, objectOf(views.map((view) => view.cluster)), () => {
-    const tables = views.map((it) => clusterLines(it, context.terminal, isRunning).join('\n'));
-    return [withLocalCommands(tables.join('\n\n'), context, layout)];
-  });
+function renderer(context: Context, layout: DataFolderLayout, options: KubeStatusOptions) {
+  const clientsOf = keptFindings((cluster, listed) =>
+    withAccess(context, options, (access) => findingsOf(access, cluster, listed)).catch(
+      (error: unknown): ClientFindings => ({
+        findings: [],
+        unchecked: [`Cannot check the clients: ${messageOf(error)}`],
+      }),
+    ),
+  );
+  return async (views: readonly ClusterView[], isRunning = true): Promise<string> => {
+    const tables = (options.output === 'table' ? views : []).map(async (it) => {
+      const clients = isRunning ? await clientsOf(it.cluster, views.length) : undefined;
+      return clusterLines(it, context.terminal, isRunning, clients).join('\n');
+    });
+    const text = withLocalCommands((await Promise.all(tables)).join('\n\n'), context, layout);
+    return formatted(options.output, objectOf(views.map((it) => it.cluster)), () => [text]);
+  };
 }

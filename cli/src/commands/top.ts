@@ -4,9 +4,10 @@ import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { withKubeOptions } from '../kube/kube-options.ts';
-import { wholeNumber } from '../option-values.ts';
+import { matching, wholeNumber } from '../option-values.ts';
 import { createScreen } from '../output/screen.ts';
 import { parseTimeOrAge } from '../restore/options.ts';
+import { showPlan } from '../top/plan.ts';
 import { activityLines } from '../top/render.ts';
 import { type WatchOptions, watchActivity } from '../top/watch.ts';
 
@@ -14,6 +15,7 @@ const SHORTEST_INTERVAL_MS = 500;
 
 interface Options extends WatchOptions {
   readonly once?: boolean;
+  readonly plan?: string;
   readonly since?: number;
   readonly until?: number;
   readonly output: 'table' | 'json';
@@ -37,6 +39,13 @@ export function topCommand(context: Context): Command {
           .conflicts(['interval', 'sort']),
       )
       .option('--until <time>', 'end of that period (default: now)', parseTimeMs)
+      .addOption(
+        new Option('--plan <id>', 'show the plan of a running statement, by session ID or digest')
+          .argParser(
+            matching(/^(?:\d{1,10}|[\da-f]{16,64})$/, 'a session ID or a digest that top shows'),
+          )
+          .conflicts(['since', 'until']),
+      )
       .option('--once', 'print one report and exit (the default for JSON and without a terminal)')
       .addOption(durationOption('--interval <duration>', 'time between two samples', 2_000))
       .addOption(
@@ -55,7 +64,8 @@ export function topCommand(context: Context): Command {
       command.error(`error: --interval must be at least ${SHORTEST_INTERVAL_MS}ms`);
     if (member !== undefined && options.replica === true)
       command.error('error: --replica cannot be used with a member');
-    const { since } = options;
+    const { since, plan } = options;
+    if (plan !== undefined) return await showPlan(context, { ...options, name, member, plan });
     if (since === undefined) {
       if (options.until !== undefined) command.error('error: --until needs --since');
       return await top(context, { ...options, name, member });

@@ -6,6 +6,8 @@ export interface Finding {
   readonly message: string;
   /** What to do; null when all is well. */
   readonly todo: string | null;
+  /** Command lines to which `todo` refers. */
+  readonly commands?: readonly string[];
 }
 
 export const ok = (check: string, message: string): Finding => ({

@@ -45,15 +45,22 @@ export async function agentOf(
   return targetOf({ cluster: cluster as unknown as KubeObject, objects }, member);
 }
 
+/** The kubeconfig of `npm start`, also of one with a real API server (`--kube`). */
+export function isOfThisMachine({ config }: KubeAccess): boolean {
+  const server = config.getCurrentCluster()?.server ?? '';
+  return config.getCurrentContext() === 'radondb' && /^https:\/\/127\./.test(server);
+}
+
 /** @throws NotDoneError if the agent refuses; ConnectionError if it does not answer */
 export async function withAgent<T>(
   access: KubeAccess,
   target: MemberTarget,
   work: (members: MemberClient, way: MemberTarget) => Promise<T>,
 ): Promise<T> {
-  await using forwarding = access.isLocal
-    ? null
-    : await forwardPort(access, { pod: target.member, port: MEMBER_PORTS.api });
+  await using forwarding =
+    access.isLocal || isOfThisMachine(access)
+      ? null
+      : await forwardPort(access, { pod: target.member, port: MEMBER_PORTS.api });
   const members = createMemberClient();
   try {
     const way = { ...target, ...(forwarding && { host: forwarding.host, port: forwarding.port }) };

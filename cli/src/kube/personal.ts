@@ -9,10 +9,7 @@ import {
   type MysqlUser,
   NOT_COPIED,
   personalGrants,
-  recordOf,
-  textOf,
 } from '@radondb/api';
-import type { Resource } from '@radondb/kube';
 import { MYSQL_USERS } from '@radondb/kube/resources';
 import { passwordHashOf } from '@radondb/mysql/accounts';
 import { ForbiddenError, NotDoneError } from '../exit-codes.ts';
@@ -20,17 +17,10 @@ import type { Terminal } from '../terminal.ts';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
 import type { KubeLogin } from './login.ts';
-import { post } from './post.ts';
+import { whoAmI } from './post.ts';
 
 const WAIT_MS = 60_000;
 const POLL_MS = 250;
-const IDENTITY: Resource = {
-  group: 'authentication.k8s.io',
-  version: 'v1',
-  plural: 'selfsubjectreviews',
-  kind: 'SelfSubjectReview',
-  namespaced: false,
-};
 
 export type Account = Pick<KubeLogin, 'user' | 'password' | 'database' | 'ca'>;
 
@@ -81,13 +71,7 @@ async function specFor(
     throw new NotDoneError(
       `${name} is a standby and cannot create accounts. Use the active site, ${status.sites.active}`,
     );
-  const review = await post(access, IDENTITY, {
-    apiVersion: `${IDENTITY.group}/v1`,
-    kind: IDENTITY.kind,
-  });
-  const info = recordOf(recordOf(review['status'])['userInfo']);
-  const username = textOf(info['username']);
-  const held = Array.isArray(info['groups']) ? [...new Set(info['groups'].map(textOf))] : [];
+  const { username, groups: held } = await whoAmI(access);
   const allowed = spec.accounts?.personal;
   const groups = held.filter((group) => allowed?.groups.some((it) => it.name === group));
   if (groups.length === 0)

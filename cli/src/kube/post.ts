@@ -1,8 +1,26 @@
 /** Creates what is not stored: a review that is answered, a dry run. Such answers have no resource version, which objects of the client must have. */
-import { recordOf, tryParseJson } from '@radondb/api';
+import { recordOf, textOf, tryParseJson } from '@radondb/api';
 import { collectionPath, parseStatus, type Resource, withQuery } from '@radondb/kube';
 import type { KubeAccess } from './connect.ts';
 import type { Fields } from './fields.ts';
+
+const IDENTITY: Resource = {
+  group: 'authentication.k8s.io',
+  version: 'v1',
+  plural: 'selfsubjectreviews',
+  kind: 'SelfSubjectReview',
+  namespaced: false,
+};
+
+export async function whoAmI(access: KubeAccess): Promise<{ username: string; groups: string[] }> {
+  const review = await post(access, IDENTITY, {
+    apiVersion: `${IDENTITY.group}/v1`,
+    kind: IDENTITY.kind,
+  });
+  const info = recordOf(recordOf(review['status'])['userInfo']);
+  const groups = Array.isArray(info['groups']) ? [...new Set(info['groups'].map(textOf))] : [];
+  return { username: textOf(info['username']), groups };
+}
 
 /** @throws ApiError with what the API server says against it */
 export async function post(

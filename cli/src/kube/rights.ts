@@ -42,7 +42,7 @@ const ASK_AGENT: readonly Right[] = [
 ].map(optional);
 
 export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze({
-  status: [read(['get', 'list']), optional(core('pods', ['list'])), optional(EVENTS)],
+  status: [read(['get', 'list']), optional(core('pods', ['list'])), optional(EVENTS), ...ASK_AGENT],
   explain: [read(['get']), ...ASK_AGENT.map(optional)],
   dashboard: [read(['get', 'list']), ...ASK_AGENT.map(optional), optional(LIST_BACKUPS)],
   // Each operation has a command of its name; `restart` also restarts a single member.
@@ -136,7 +136,8 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
     optional(core('pods', ['list'])),
     optional(core('persistentvolumeclaims', ['list'])),
     optional(EVENTS),
-    ...CONNECT.map(optional),
+    optional({ ...read(['list']), resource: 'backupschedules' }),
+    ...ASK_AGENT,
   ],
   report: [
     read(['get', 'list']),

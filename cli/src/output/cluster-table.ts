@@ -1,3 +1,4 @@
+import type { ClientFinding, ClientFindings } from '@radondb/agent-client/activity';
 import {
   CONDITION_REASONS,
   isTrue,
@@ -34,11 +35,14 @@ const SUMMARIZED: readonly string[] = [
   ...['TooFewMembers', 'ConfigPending', 'ReadOnlyInForce', 'Migrating'],
 ];
 
+export const NO_FINDINGS: ClientFindings = { findings: [], unchecked: [] };
+
 /** A cluster as lines of text: its members, and what is not well with it. */
 export function clusterLines(
   view: ClusterView,
   terminal: Terminal,
   isRunning = true,
+  clients: ClientFindings = NO_FINDINGS,
 ): readonly string[] {
   const { cluster } = view;
   const status = cluster.status ?? {};
@@ -59,28 +63,81 @@ export function clusterLines(
     ...(isRunning ? binlogLines(cluster, terminal) : []),
   ];
   return [
-    summary(view, terminal, isRunning),
+    summary(view, terminal, isRunning, clients.findings),
     ...renderTable(HEADER, rows),
-    ...notes(view, details, terminal),
+    ...findingLines(clients, terminal),
+    ...notes(view, details, terminal, clients.findings),
     ...details,
   ];
 }
 
-function summary(view: ClusterView, terminal: Terminal, isRunning: boolean): string {
+function summary(
+  view: ClusterView,
+  terminal: Terminal,
+  isRunning: boolean,
+  findings: readonly ClientFinding[],
+): string {
   const { metadata, status } = view.cluster;
-  const words = isRunning ? healthOf(view.cluster, terminal) : terminal.paint('red', 'not running');
-  const facts = [
-    `${status?.readyMembers ?? '0'} members`,
-    primaryOf(view.cluster),
-    `epoch ${status?.epoch ?? 0}`,
-  ];
+  const words = isRunning
+    ? headlineOf(view.cluster, findings, terminal)
+    : terminal.paint('red', 'not running');
+  const facts = [membersOf(view.cluster), primaryOf(view.cluster), `epoch ${status?.epoch ?? 0}`];
   return `${terminal.paint('bold', metadata.name)}  ${words}  ${terminal.paint('dim', facts.join(', '))}`;
 }
 
-export function primaryOf({ status }: MysqlCluster): string {
+/** Each command has a line of its own, so that it can be copied whole. */
+export function findingLines(
+  { findings, unchecked }: ClientFindings,
+  { paint }: Terminal,
+): string[] {
+  return [
+    ...findings.flatMap(({ level, message, advice, commands }) => [
+      `  - ${paint(level === 'problem' ? 'red' : 'yellow', message)}`,
+      `    ${paint('cyan', '→')} ${advice}`,
+      ...commands.map((it) => `      ${it}`),
+    ]),
+    ...unchecked.map((it) => `  ${paint('dim', printable(it))}`),
+  ];
+}
+
+/** What clients can do now. */
+export function headlineOf(
+  cluster: MysqlCluster,
+  findings: readonly ClientFinding[],
+  terminal: Terminal,
+): string {
+  const problems = findings.filter(({ level }) => level === 'problem');
+  const atPrimary = problems.filter(({ member }) => member === cluster.status?.primary);
+  if (atPrimary.length > 0 && isTrue(cluster, 'Available'))
+    return terminal.paint('red', [...new Set(atPrimary.map(({ effect }) => effect))].join(' and '));
+  const [first] = findings;
+  const health = healthOf(cluster, terminal);
+  if (first === undefined || !isTrue(cluster, 'Ready')) return health;
+  return `${health}${terminal.paint('yellow', `, but ${first.member} ${first.effect}`)}`;
+}
+
+function isDiskFull({ status }: MysqlCluster): boolean {
+  return (
+    status?.conditions?.some((it) => it.type === 'Available' && it.reason === 'DiskFull') === true
+  );
+}
+
+/** `status.primary` is absent while a full disk stops the writes of a running primary. */
+export function primaryNameOf(cluster: MysqlCluster): string | undefined {
+  const { primary, members } = cluster.status ?? {};
+  return isDiskFull(cluster) ? members?.find(({ state }) => state === 'primary')?.name : primary;
+}
+
+export function membersOf(cluster: MysqlCluster): string {
+  const ready = cluster.status?.readyMembers ?? '0';
+  return `${isDiskFull(cluster) ? ready.replace(/^\d+/, (it) => String(Number(it) + 1)) : ready} members`;
+}
+
+export function primaryOf(cluster: MysqlCluster): string {
+  const { status } = cluster;
   if (status?.sites?.role === 'Standby') return `lead ${status.sites.lead ?? 'none'}`;
   if (status?.migration?.lead !== undefined) return `lead ${status.migration.lead}`;
-  return `primary ${status?.primary ?? 'none'}`;
+  return `primary ${primaryNameOf(cluster) ?? 'none'}`;
 }
 
 export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
@@ -93,6 +150,7 @@ export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
     return isTrue(cluster, 'Ready')
       ? terminal.paint('green', 'Ready, standby')
       : terminal.paint('yellow', 'standby, not ready');
+  if (isDiskFull(cluster)) return terminal.paint('red', 'serves only reads, disk full');
   if (!isTrue(cluster, 'Available') && !isTrue(cluster, 'Ready'))
     return terminal.paint('red', 'does not accept writes');
   const has = (reason: string): boolean =>
@@ -146,7 +204,12 @@ export function lagText(lagMs: number): string {
 }
 
 /** What a person should know: members that are not well, conditions that say so. */
-function notes(view: ClusterView, details: readonly string[], terminal: Terminal): string[] {
+function notes(
+  view: ClusterView,
+  details: readonly string[],
+  terminal: Terminal,
+  findings: readonly ClientFinding[],
+): string[] {
   const { cluster } = view;
   const members = (cluster.status?.members ?? []).filter(
     (it) => it.state !== 'primary' && it.state !== 'following',
@@ -159,7 +222,7 @@ function notes(view: ClusterView, details: readonly string[], terminal: Terminal
     cluster.status?.conditions?.filter(({ type }) => type !== 'Ready' && type !== 'Reconciling') ??
     [];
   const color = isTrue(cluster, 'Ready') ? 'yellow' : 'red';
-  for (const { type, reason, message } of abnormalConditions(cluster)) {
+  for (const { type, reason, message } of abnormalConditions(cluster, findings)) {
     const isDerived = type === 'Ready' && others.some((it) => it.reason === reason);
     const isTold =
       [...lines, ...details].some((line) => printable(line).includes(printable(message))) ||

@@ -1,10 +1,20 @@
 /** A MysqlCluster of a Kubernetes cluster as lines of text. */
 
+import type { ClientFindings } from '@radondb/agent-client/activity';
 import type { MemberStatus, MysqlCluster } from '@radondb/api';
 import { isTrue, notManagedCondition } from '@radondb/api';
 import { printable } from '@radondb/api/logs';
 import { binlogLines } from '../output/binlog-lines.ts';
-import { healthOf, lastChangeOf, memberCells, primaryOf } from '../output/cluster-table.ts';
+import {
+  findingLines,
+  headlineOf,
+  healthOf,
+  lastChangeOf,
+  memberCells,
+  membersOf,
+  NO_FINDINGS,
+  primaryOf,
+} from '../output/cluster-table.ts';
 import {
   expiryLineOf,
   failoverEstimateOf,
@@ -27,6 +37,7 @@ export function kubeClusterLines(
   cluster: MysqlCluster,
   complaints: readonly Complaint[],
   terminal: Terminal,
+  clients: ClientFindings = NO_FINDINGS,
 ): readonly string[] {
   const { metadata, status = {} } = cluster;
   // The members, the primary and all other details are out of date.
@@ -38,14 +49,15 @@ export function kubeClusterLines(
     ];
   const facts = [
     `namespace ${metadata.namespace ?? 'default'}`,
-    `${status.readyMembers ?? '0'} members`,
+    membersOf(cluster),
     primaryOf(cluster),
     `epoch ${status.epoch ?? 0}`,
   ];
   const rows = (status.members ?? []).map((member) => row(member, terminal));
   return [
-    `${terminal.paint('bold', metadata.name)}  ${healthOf(cluster, terminal)}  ${terminal.paint('dim', facts.join(', '))}`,
+    `${terminal.paint('bold', metadata.name)}  ${headlineOf(cluster, clients.findings, terminal)}  ${terminal.paint('dim', facts.join(', '))}`,
     ...(rows.length === 0 ? [] : renderTable(HEADER, rows)),
+    ...findingLines(clients, terminal),
     ...siteSummary(cluster, terminal).slice(0, 1),
     ...migrationSummary(cluster.status?.migration),
     ...whyLines(cluster, complaints, terminal),

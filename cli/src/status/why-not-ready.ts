@@ -1,11 +1,11 @@
 /** Why a cluster is not well, most telling first, and what a person does about each. Pure. */
+import type { ClientFinding } from '@radondb/agent-client/activity';
 import {
   type Condition,
   type MemberStatus,
   type MysqlCluster,
   notManagedCondition,
 } from '@radondb/api';
-import { needsAttention } from '@radondb/api/status';
 import { abnormalConditions } from '../output/abnormal-conditions.ts';
 import type { Surroundings } from './surroundings.ts';
 
@@ -20,6 +20,8 @@ export interface Words {
   readonly command: string;
   /** ` -n shop`. */
   readonly place: string;
+  /** The same for kubectl itself, which knows no data folder. */
+  readonly kubectlPlace?: string;
 }
 
 export const LIMIT_GUIDE =
@@ -33,19 +35,27 @@ export function whyNotReady(
   around: Surroundings,
   words: Words,
   nowMs: number,
+  findings: readonly ClientFinding[] = [],
 ): readonly Complaint[] {
   const pods = around.pods.map(({ pod, reason, message }) => ({
     what: `${pod} is not running: ${reason}${message === '' ? '' : `: ${message}`}`,
-    todo: TODO_OF_POD[reason] ?? `kubectl describe pod ${pod}${words.place}`,
+    todo: TODO_OF_POD[reason] ?? `kubectl describe pod ${pod}${words.kubectlPlace ?? words.place}`,
   }));
   const notManaged = notManagedCondition(cluster);
   if (notManaged !== undefined) return [{ what: notManaged.message, todo: LIMIT_GUIDE }, ...pods];
+  const conditions = abnormalConditions(cluster, findings);
+  // An event often repeats the condition whose change it records.
+  const events = around.events.filter(
+    ({ reason, note }) =>
+      !findings.some((it) => it.explains.includes(reason)) &&
+      !cluster.status?.conditions?.some((it) => it.message === note),
+  );
   return [
     ...notSeen(cluster, words, nowMs),
     ...pods,
-    ...fromConditions(cluster, words),
-    ...fromMembers(cluster, words),
-    ...around.events.map(({ object, reason, note, at, count }) => ({
+    ...fromConditions(cluster, conditions, words),
+    ...fromMembers(cluster, conditions, words),
+    ...events.map(({ object, reason, note, at, count }) => ({
       what: `${at.slice(0, 19)}Z ${object}: ${reason}${count > 1 ? ` (${count} times)` : ''}: ${note}`,
       todo: null,
     })),
@@ -83,9 +93,20 @@ function notSeen(
   ];
 }
 
-function fromConditions(cluster: MysqlCluster, words: Words): readonly Complaint[] {
+function fromConditions(
+  cluster: MysqlCluster,
+  conditions: readonly Condition[],
+  words: Words,
+): readonly Complaint[] {
   const told: string[] = [];
-  return abnormalConditions(cluster)
+  return conditions
+    .map((it, index) => {
+      // Redundant ends with the states of members, which Ready has given.
+      const [, start, states = ''] = /^(.*?) \((.*)\)\.$/s.exec(it.message) ?? [];
+      const isTold =
+        start && conditions.slice(0, index).some(({ message }) => message.includes(states));
+      return isTold && it.type === 'Redundant' ? { ...it, message: `${start}.` } : it;
+    })
     .filter(({ message }) => {
       // One cause makes several conditions; what the longer message says is not said again.
       if (told.some((it) => it.includes(message))) return false;
@@ -98,12 +119,16 @@ function fromConditions(cluster: MysqlCluster, words: Words): readonly Complaint
     }));
 }
 
-function todoOf(reason: string, name: string, { command, place }: Words): string | null {
+function todoOf(
+  reason: string,
+  name: string,
+  { command, place, kubectlPlace = place }: Words,
+): string | null {
   const logs = `${command} logs ${name}${place}`;
-  const pods = `kubectl get pods -l radondb.com/cluster=${name}${place}`;
+  const pods = `kubectl get pods -l radondb.com/cluster=${name}${kubectlPlace}`;
   switch (reason) {
     case 'InvalidSpec':
-      return `kubectl edit myc ${name}${place}`;
+      return `kubectl edit myc ${name}${kubectlPlace}`;
     case 'Asked':
       return `${command} resume ${name}${place}`;
     case 'Hibernated':
@@ -133,8 +158,11 @@ function todoOf(reason: string, name: string, { command, place }: Words): string
   }
 }
 
-function fromMembers({ status, metadata }: MysqlCluster, words: Words): readonly Complaint[] {
-  const conditions = status?.conditions ?? [];
+function fromMembers(
+  { status, metadata }: MysqlCluster,
+  conditions: readonly Condition[],
+  words: Words,
+): readonly Complaint[] {
   return (status?.members ?? [])
     .filter(({ state }) => state !== 'primary' && state !== 'following')
     .filter(
@@ -149,9 +177,8 @@ function fromMembers({ status, metadata }: MysqlCluster, words: Words): readonly
     }));
 }
 
-function tells({ type, status, message }: Condition, member: string, why: string): boolean {
-  const isBad = needsAttention({ type, status });
-  return isBad && message.includes(member) && message.includes(why.replace(/[.\s]+$/, ''));
+function tells({ message }: Condition, member: string, why: string): boolean {
+  return message.includes(member) && message.includes(why.replace(/[.\s]+$/, ''));
 }
 
 /** Somebody is to let it go again: that command is worth a line, whoever else has told of it. */

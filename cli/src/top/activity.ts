@@ -1,5 +1,13 @@
 /** What `top` shows, computed from two samples. It is also the JSON output. */
-import type { Digest, Lock, Sample, Session, Thread } from '@radondb/agent-client/activity';
+import {
+  type Digest,
+  groupSessions,
+  hostOf,
+  type Lock,
+  type Sample,
+  type Session,
+  type Thread,
+} from '@radondb/agent-client/activity';
 import { redactStatement } from '@radondb/api/logs';
 import { HOUSEKEEPING } from '@radondb/mysql/activity';
 
@@ -15,6 +23,13 @@ export interface DigestActivity extends Digest {
   readonly callsPerSecond: number;
   /** Milliseconds of statements that finished, per second of the interval. */
   readonly msPerSecond: number;
+  /** The rows that a call examined in the interval, or on average if none finished in it. */
+  readonly rowsPerCall: number;
+}
+
+export interface AccountActivity extends Pick<Session, 'user' | 'host' | 'isProxied'> {
+  readonly sessions: number;
+  readonly active: number;
 }
 
 export interface Activity {
@@ -28,6 +43,8 @@ export interface Activity {
     readonly active: number;
     readonly max: number;
   };
+  /** The sessions of each account and host, the most first. */
+  readonly accounts: readonly AccountActivity[];
   readonly lockWaits: readonly LockWait[];
   /** Applier threads that wait for another session. `lockWaits` has the holders. */
   readonly blockedAppliers: readonly Session[];
@@ -75,6 +92,12 @@ export function activityOf(before: Sample, now: Sample, options: ActivityOptions
       active: clients.filter(isActive).length,
       max: now.maxConnections,
     },
+    accounts: groupSessions(clients, (it) => `${it.user} ${hostOf(it)}`)
+      .slice(0, options.limit)
+      .map(([, all]) => {
+        const [{ user = '', host = '', isProxied = false } = {}] = all;
+        return { user, host, isProxied, sessions: all.length, active: all.filter(isActive).length };
+      }),
     lockWaits: lockWaitsOf(now).slice(0, options.limit),
     blockedAppliers: longest(blockedAppliersOf(now)),
     ddl: longest(
@@ -126,12 +149,17 @@ function digestsOf(before: Sample, now: Sample, seconds: number): readonly Diges
   return now.digests
     .filter(({ schema, statement }) => schema !== null || !OWN_DIGEST.test(statement))
     .map((it) => {
-      const { calls = 0, totalMs = 0 } = earlier.get(keyOf(it)) ?? {};
+      const { calls = 0, totalMs = 0, rowsExamined = 0 } = earlier.get(keyOf(it)) ?? {};
+      const rows =
+        it.calls > calls
+          ? (it.rowsExamined - rowsExamined) / (it.calls - calls)
+          : it.rowsExamined / Math.max(1, it.calls);
       return {
         ...it,
         totalMs: round(it.totalMs),
         callsPerSecond: round(Math.max(0, it.calls - calls) / seconds),
         msPerSecond: round(Math.max(0, it.totalMs - totalMs) / seconds),
+        rowsPerCall: round(rows),
       };
     });
 }

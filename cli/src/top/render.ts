@@ -1,4 +1,4 @@
-import type { Session } from '@radondb/agent-client/activity';
+import { CROWDED, hostOf, type Session } from '@radondb/agent-client/activity';
 import { formatMs } from '@radondb/api/history';
 import { escapeControls } from '@radondb/api/logs';
 import { renderTable } from '../output/table.ts';
@@ -7,9 +7,6 @@ import type { Activity, DigestActivity, LockWait } from './activity.ts';
 
 type Table = readonly (readonly string[])[];
 type Section = readonly [name: string, header: readonly string[], rows: Table];
-
-/** Idle sessions are listed from this share of `max_connections` on. */
-const CROWDED = 0.8;
 
 /** @param height the most lines; the tables are shortened evenly to fit */
 export function activityLines(
@@ -26,10 +23,25 @@ export function activityLines(
     ['Lock waits', ['WAITER', 'WAIT', 'LOCK', 'HOLDER', 'STATEMENT'], lockWaits.map(waitRow)],
     sessionSection('Lock holders', holdersOf(lockWaits)),
     sessionSection('Active sessions', sessions),
+    [
+      'Connections by account',
+      ['USER', 'HOST', 'SESSIONS', 'ACTIVE'],
+      activity.accounts.map((it) => [it.user, hostOf(it), String(it.sessions), String(it.active)]),
+    ],
     sessionSection('Idle sessions', isCrowded ? activity.idleSessions : []),
     [
       'Statement digests',
-      ['TIME/s', 'CALLS/s', 'TOTAL', 'CALLS', 'AVERAGE', 'SCHEMA', 'STATEMENT'],
+      [
+        'TIME/s',
+        'CALLS/s',
+        'TOTAL',
+        'CALLS',
+        'AVERAGE',
+        'ROWS/CALL',
+        'DIGEST',
+        'SCHEMA',
+        'STATEMENT',
+      ],
       digests.map(digestRow),
     ],
   ];
@@ -56,7 +68,16 @@ export function activityLines(
 }
 
 function sessionSection(name: string, sessions: readonly Session[]): Section {
-  const header = ['ID', 'USER', 'SCHEMA', 'TIME', 'TRX', 'STATE', 'CURRENT OR LAST STATEMENT'];
+  const header = [
+    'ID',
+    'USER',
+    'HOST',
+    'SCHEMA',
+    'TIME',
+    'TRX',
+    'STATE',
+    'CURRENT OR LAST STATEMENT',
+  ];
   return [name, header, sessions.map(sessionRow)];
 }
 
@@ -73,13 +94,17 @@ function waitRow({ kind, object, waiter, holder }: LockWait): readonly string[] 
 function sessionRow(session: Session): readonly string[] {
   const { id, user, schema, seconds, transactionSeconds, command, state, statement } = session;
   const idle = transactionSeconds === null ? 'idle' : 'idle in transaction';
+  const percent = session.progressPercent;
+  const doing =
+    typeof percent === 'number' ? `${percent}% ${state}` : (state || command).slice(0, 32);
   return [
     String(id),
     session.person ?? user,
+    hostOf(session),
     schema ?? '-',
     `${seconds}s`,
     transactionSeconds === null ? '-' : `${transactionSeconds}s`,
-    command === 'Sleep' ? idle : (state || command).slice(0, 32),
+    command === 'Sleep' ? idle : doing,
     statement,
   ];
 }
@@ -92,6 +117,8 @@ function digestRow(digest: DigestActivity): readonly string[] {
     formatMs(totalMs),
     String(calls),
     formatMs(totalMs / Math.max(1, calls)),
+    String(Math.round(digest.rowsPerCall)),
+    digest.digest.slice(0, 16) || '-',
     schema ?? '-',
     statement,
   ];

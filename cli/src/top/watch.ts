@@ -1,16 +1,17 @@
 /** Samples a server through the cluster's endpoint, or through the agent of a member. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Sample, sampleOf } from '@radondb/agent-client/activity';
-import type { Login, MysqlCluster } from '@radondb/api';
+import type { Login } from '@radondb/api';
 import { messageOf } from '@radondb/runtime';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
+import { agentOf } from '../kube/agent.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { withEndpoint } from '../with-endpoint.ts';
 import { type Activity, type ActivityOptions, activityOf } from './activity.ts';
-import { AGENT_CALL, withMemberAgent } from './member-agent.ts';
+import { AGENT_CALL, defaultMember, withMemberAgent } from './member-agent.ts';
 import { type People, takeSample } from './sample.ts';
 
 /** Errors 1040, 1203 and 1226. */
@@ -30,6 +31,7 @@ export async function watchActivity(
   show: (title: string, activity: Activity) => boolean,
 ): Promise<void> {
   const { name, replica = false } = options;
+  const names = new Map<string, Promise<string>>();
   async function repeat(next: () => Promise<Sample>, member?: string): Promise<void> {
     for (let before = await next(), goesOn = true; goesOn;) {
       await sleep(options.interval);
@@ -37,7 +39,7 @@ export async function watchActivity(
       // While all replicas lag, the read endpoint can lead to the primary.
       if (replica && member === undefined && ![...now.sessions.values()].some((it) => it.isApplier))
         throw new NotDoneError(`The read endpoint of ${name} does not lead to a replica`);
-      const server = `${replica ? 'replica' : 'primary'} ${now.server.replace(/\..*\.svc$/, '')}`;
+      const server = `${replica ? 'replica' : 'primary'} ${member ?? (await names.getOrInsertComputed(now.server, (it) => memberAt(context, options, it)))}`;
       const title = `${name} ${member === undefined ? server : `member ${member}`}`;
       // After a switchover the proxy moves the session to a server with other counters.
       if (now.server === before.server) goesOn = show(title, activityOf(before, now, options));
@@ -67,6 +69,17 @@ export async function watchActivity(
   });
 }
 
+/** A pod reports its DNS name, and a local member its address. */
+async function memberAt(context: Context, options: WatchOptions, server: string): Promise<string> {
+  if (server.endsWith('.svc')) return server.replace(/\..*/, '');
+  return await withAccess(context, options, async (access) => {
+    const cluster = await getCluster(access, options.name);
+    for (const { name } of cluster.status?.members ?? [])
+      if ((await agentOf(access, cluster, name))?.host === server) return name;
+    return server;
+  }).catch(() => server);
+}
+
 /** Asks an agent once for each new personal account. If it cannot, the user name is shown. */
 function peopleOf(context: Context, options: WatchOptions): People {
   const asked = new Set<string>();
@@ -84,18 +97,6 @@ function peopleOf(context: Context, options: WatchOptions): People {
     people = read?.people ?? people;
     return people;
   };
-}
-
-function defaultMember({ metadata, status }: MysqlCluster, isReplica: boolean): string {
-  // The replica that lags most is the one in which a user looks for a blocker.
-  const [replica] = (status?.members ?? [])
-    .filter(({ name, state }) => name !== status?.primary && state === 'following')
-    .toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0));
-  const member = isReplica ? replica?.name : status?.primary;
-  if (member !== undefined) return member;
-  throw new NotDoneError(
-    `${metadata.name} has no ${isReplica ? 'replica' : 'primary'}: name a member`,
-  );
 }
 
 async function asClient(

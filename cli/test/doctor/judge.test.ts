@@ -4,6 +4,7 @@ import { customResourceDefinition, KINDS } from '@radondb/api/crd';
 import { ApiError, type KubeObject } from '@radondb/kube';
 import { issueAuthority } from '@radondb/kube/x509';
 import { judgeAgents } from '../../src/doctor/check-agents.ts';
+import { judgeSchedules } from '../../src/doctor/check-clusters.ts';
 import { judgeLease } from '../../src/doctor/check-controller.ts';
 import { judgeCrd } from '../../src/doctor/check-crds.ts';
 import { judgeRole } from '../../src/doctor/check-roles.ts';
@@ -17,6 +18,19 @@ const words = (
 ) => (finding == null ? 'fine' : `${finding.level}: ${finding.message} → ${finding.todo}`);
 
 describe('doctor', () => {
+  it('warns of a cluster without an active BackupSchedule in its namespace', () => {
+    const cluster = { metadata: { name: 'shop', namespace: 'a' }, spec: {} };
+    const judged = (namespace: string, spec = {}) =>
+      words(
+        judgeSchedules(cluster, [
+          { metadata: { namespace }, spec: { clusterRef: { name: 'shop' }, ...spec } },
+        ])[0],
+      );
+    assert.equal(judged('a'), 'fine');
+    assert.match(judged('b'), /has no BackupSchedule/);
+    assert.match(judged('a', { suspend: true }), /has no active BackupSchedule/);
+  });
+
   it('names clusters whose members run an older agent than the operator would install', () => {
     const env = [{ name: 'RADONDB_AGENT_IMAGE', value: 'agent:2' }];
     const operator = [{ metadata, spec: { containers: [{ env }] } }] as unknown as KubeObject[];

@@ -58,6 +58,31 @@ describe('why a cluster is not ready', () => {
     );
   });
 
+  it('gives the states of the members once, with or without a primary', () => {
+    const states = 'demo-1 does not answer';
+    const others = [
+      condition(
+        'Redundant',
+        'False',
+        'VotersMissing',
+        `Losing another member would stop writes: bring back demo-1 (${states}).`,
+      ),
+      condition('ReplicationHealthy', 'False', 'NotFollowing', `${states}.`),
+    ];
+    for (const cause of [
+      condition(
+        'Available',
+        'False',
+        'FailoverInProgress',
+        `Member states: ${states}; demo-2 is being promoted.`,
+      ),
+      condition('Ready', 'False', 'MembersNotReady', `Writes are accepted. ${states}.`),
+    ]) {
+      const text = say(aCluster({ conditions: [cause, ...others], observedGeneration: 2 }));
+      assert.equal(text.split(states).length, 2, text);
+    }
+  });
+
   it('tells of members that no condition has told of', () => {
     const conditions = [condition('Ready', 'False', 'MembersNotReady', 'demo-1 is cloning: 40 %.')];
     const members = [

@@ -221,6 +221,8 @@ function resources({ resources: limits, othersMemoryBytes = [], spec }: MyCnfInp
     ['key_buffer_size', '1M'],
     // The agent reads replication_connection_status; users can enlarge the histories.
     ['performance_schema', 'ON'],
+    // For the progress of DDL. Only the few stages that estimate their work are instrumented.
+    ['performance_schema_consumer_events_stages_current', 'ON'],
     // 38 MiB of counters by error number and thread, host, user.
     ['performance_schema_error_size', 0],
     ['performance_schema_digests_size', 1000],

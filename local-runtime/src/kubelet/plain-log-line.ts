@@ -35,7 +35,10 @@ export function parseLogLine(line: string): LogLine | null {
     type: typeof type === 'string' ? type : 'agent',
     fields: Object.entries(value)
       .filter(([name, field]) => !ENVELOPE.has(name) && !(name === 'type' && field === 'agent'))
-      .map(([name, field]) => `${name}=${show(field)}`)
+      // Most lines of mysqld's error log are no errors, so a search for that word must not find them.
+      .map(([name, field]) =>
+        name === 'type' && field === 'error' ? 'source=mysqld' : `${name}=${show(field)}`,
+      )
       .join(' '),
   };
 }

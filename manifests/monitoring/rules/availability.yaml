@@ -26,7 +26,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not accept writes: the disk of its primary is full"
-          description: "Increase spec.storage.size or free space on the volume. Writes resume automatically."
+          description: "Run kubectl radondb status {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}, which shows what uses the space. Increase spec.storage.size or free space on the volume. Writes resume automatically."
       - alert: RadonDBDiskUnhealthy
         expr: radondb_finding{type="DiskHealthy"} > 0
         labels: { severity: critical }

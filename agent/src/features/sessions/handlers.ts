@@ -1,6 +1,7 @@
 /** Lists and closes sessions over the admin interface, which also works at `max_connections`. */
-import { isKillableSql, readPolicies } from '@radondb/mysql/accounts';
-import { readActivity } from '@radondb/mysql/activity';
+import { endSessions, isKillableSql, readPolicies } from '@radondb/mysql/accounts';
+import { INNODB_TRANSACTIONS, readActivity } from '@radondb/mysql/activity';
+import { MysqlStatementError } from '@radondb/mysql/client';
 import { Turn } from '@radondb/runtime';
 import type { Needs } from '../../ha/member/context.ts';
 import { ownUsersOf } from '../../ha/mysqld/accounts/internal-accounts.ts';
@@ -9,6 +10,8 @@ import type { AgentHandlers } from '../../http/agent-api.ts';
 import { ApiFailureError } from '../../http/api-failure.ts';
 
 const QUERY_MS = 10_000;
+
+const texts = (values: readonly unknown[]): string[] => values.map((it) => String(it ?? ''));
 
 export function sessionHandlers({
   server,
@@ -29,13 +32,13 @@ export function sessionHandlers({
       sampling.take(async () => {
         const rows = (sql: string) => running().rows('read the activity', sql, { signal });
         const policies = await readPolicies({ rows });
-        const activity = await readActivity(async (sql) =>
-          (await rows(sql)).map((row) => Object.values(row).map((it) => String(it ?? ''))),
-        );
+        const query = async (sql: string) =>
+          (await rows(sql)).map((row) => texts(Object.values(row)));
+        const activity = await readActivity(query);
         const people = policies.flatMap(({ user, person }) => (person ? [[user, person]] : []));
-        return { ...activity, people };
+        return { ...activity, people, transactions: await query(INNODB_TRANSACTIONS) };
       }),
-    killSession: ({ id }, { signal }) =>
+    killSession: ({ id, by }, { signal }) =>
       running().write(
         { what: 'close a session', deadlineMs: QUERY_MS, signal },
         async (session) => {
@@ -46,9 +49,33 @@ export function sessionHandlers({
             throw refusal('Cannot kill a session of the operator, of replication or of the server');
           const ended = found === undefined ? null : await endSession(session, id);
           if (ended === null) throw refusal(`${config.member} has no session with the ID ${id}`);
-          log.warn({ session: ended }, 'closed a session on request');
+          log.warn({ session: ended, by }, 'closed a session on request');
           return { user: ended.user };
         },
       ),
+    killSessions: ({ ids, isQueryOnly, by }, { signal }) =>
+      running().write({ what: 'close sessions', deadlineMs: QUERY_MS, signal }, async (session) => {
+        const found =
+          await session.rows(`SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user FROM performance_schema.threads
+          WHERE PROCESSLIST_ID + 0 IN (${[-1, ...ids].join()}) AND (${isKillableSql(ownUsers)})`);
+        const ended = found.map((row) => ({ id: Number(row['id']) }));
+        const users = [...new Set(found.map((row) => String(row['user'])))];
+        const what = isQueryOnly ? 'canceling statements' : 'closing sessions';
+        log.warn({ by, users, ids: ended.map(({ id }) => id) }, `${what} on request`);
+        await endSessions(session, ended, isQueryOnly ? 'QUERY' : 'CONNECTION');
+        return { rows: ended.map(({ id }) => [String(id)]) };
+      }),
+    explainSession: async ({ id }, { signal }) => {
+      // The other formats and columns have the statement's conditions, with their values.
+      const sql = `EXPLAIN FORMAT=TRADITIONAL FOR CONNECTION ${id}`;
+      const plan = await running()
+        .rows('read the plan', sql, { signal })
+        .catch((error: unknown) => {
+          throw error instanceof MysqlStatementError ? refusal(error.message) : error;
+        });
+      // The answer for an idle session is no result set.
+      const steps = Array.isArray(plan) ? plan : [];
+      return { rows: steps.map((it) => texts([it['table'], it['type'], it['key'], it['rows']])) };
+    },
   };
 }

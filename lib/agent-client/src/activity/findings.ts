@@ -30,7 +30,7 @@ export interface MemberFacts {
   /** See `ActivityRows`. Without them, the agent is of 0.6.0. */
   readonly transactions: readonly string[][] | undefined;
   readonly periods: readonly Period[];
-  /** Only if the cluster is short of disk space. */
+  /** Only if the member is short of disk space. */
   readonly report?: MemberReport;
   readonly space?: readonly string[][];
 }
@@ -143,7 +143,10 @@ function locks(it: Subject, { head, waiters, lock }: Chain): Draft {
 
 function describe(it: Thread): string {
   const state = it.command === 'Sleep' ? `idle for ${time(it.seconds)}. Last` : 'active. Running';
-  const age = it.transactionSeconds === null ? '' : `in a transaction for ${time(ageOf(it))} and `;
+  const age =
+    it.transactionSeconds === null
+      ? ''
+      : `in a transaction for ${time(Math.max(it.seconds, ageOf(it)))} and `;
   return `session ${it.id} of ${it.person ?? it.user} from ${hostOf(it)}, ${age}${state} statement: ${shortened(it)}`;
 }
 
@@ -302,7 +305,9 @@ function fullDisk(
   const canGrow =
     kubectl && size !== '' && usedPercent !== undefined && advice.startsWith('increase');
   const folder = status?.members?.find(({ name }) => name === member)?.local?.dataDir;
-  const freeing = folder ? `free space on the file system of ${folder}` : advice;
+  const freeing = kubectl
+    ? advice
+    : `free space on the file system of ${folder ?? 'the data folder'}`;
   return [
     {
       kind: 'disk',
@@ -315,7 +320,7 @@ function fullDisk(
       message: `The disk of ${member} is ${isFull ? '' : 'nearly '}full: ${state}. ${space ? `Largest: ${uses || 'unknown'}` : `Its contents are listed ${RESTART}`}.${others.length > 0 ? ` Also short of space: ${others.join(', ')}.` : ''}`,
       advice: `Never delete MySQL's files. Instead, ${canGrow ? 'enlarge the volumes, here and in your manifest:' : `${freeing}.`}`,
       commands: canGrow ? [kubectl(patch)] : [],
-      explains: ['DiskFull', 'DiskSpace'],
+      explains: ['DiskFull', 'DiskNearlyFull', 'DiskSpace'],
     },
   ];
 }

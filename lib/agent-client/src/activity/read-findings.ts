@@ -34,8 +34,7 @@ export async function readFindings(
   cluster: MysqlCluster,
   source: FindingsSource,
 ): Promise<ClientFindings> {
-  const { members = [], conditions = [] } = cluster.status ?? {};
-  const isShortOfSpace = conditions.some(({ type }) => type === 'DiskSpace');
+  const { members = [] } = cluster.status ?? {};
   const failures = new Map<string, string[]>();
   const facts = members
     .filter(({ state }) => ['primary', 'following', 'catching-up'].includes(state))
@@ -46,7 +45,7 @@ export async function readFindings(
         return [];
       };
       return source
-        .withAgent(name, (client, target) => factsOf(client, target, isShortOfSpace, fail))
+        .withAgent(name, (client, target) => factsOf(client, target, fail))
         .catch((error: unknown) => fail(messageOf(error)));
     });
   return {
@@ -60,7 +59,6 @@ export async function readFindings(
 async function factsOf(
   client: MemberClient,
   target: MemberTarget,
-  isShortOfSpace: boolean,
   fail: (why: string) => [],
 ): Promise<MemberFacts> {
   const { member } = target;
@@ -76,11 +74,13 @@ async function factsOf(
     transactions: read.transactions,
     periods: entries.filter(isPeriod),
   };
-  if (!isShortOfSpace) return facts;
+  // The cluster's conditions can be some seconds behind.
+  const report = await client.status(target, call);
+  if (!report.findings.some(({ type }) => type === 'DiskSpace')) return facts;
   const { rows: space } = await client.space(target, call).catch((error: unknown) => ({
     rows: isUnknownRoute(error) ? undefined : fail(messageOf(error)),
   }));
-  return { ...facts, report: await client.status(target, call), ...(space && { space }) };
+  return { ...facts, report, ...(space && { space }) };
 }
 
 /** An agent of 0.6.0 lacks some routes. */

@@ -102,7 +102,7 @@ export function ageOf({ command, seconds, transactionSeconds }: Session): number
   return Math.max(command === 'Sleep' ? 0 : seconds, transactionSeconds ?? 0);
 }
 
-export function hostOf({ host, isProxied }: Session): string {
+export function hostOf({ host, isProxied }: Pick<Session, 'host' | 'isProxied'>): string {
   return isProxied ? `${host} (proxy)` : host;
 }
 

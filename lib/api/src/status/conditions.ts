@@ -216,7 +216,10 @@ export function redundant(view: ClusterView): ConditionDraft {
       R.applierStopped,
       `A failover may not be possible: ${describeMembers(view, stopped)}. ${REPAIR}`,
     );
-  const missing = voters.filter((name) => !intact.includes(name));
+  // A primary that only refuses writes, as on a full disk, is not missing.
+  const isThere = (name: string): boolean =>
+    !view.open && view.members.get(name)?.state === 'primary';
+  const missing = voters.filter((name) => !intact.includes(name) && !isThere(name));
   const absent = missing.filter((name) => !view.members.get(name));
   const advice =
     absent.length > 0 ? `bring back ${absent.join(', ')}` : `waiting for ${missing.join(', ')}`;

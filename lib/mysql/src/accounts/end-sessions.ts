@@ -68,9 +68,10 @@ export async function listSessions(session: WriteSession): Promise<readonly Clie
 export async function endSessions(
   session: WriteSession,
   sessions: readonly Pick<ClientSession, 'id'>[],
+  target: 'CONNECTION' | 'QUERY' = 'CONNECTION',
 ): Promise<void> {
   for (const { id } of sessions) {
-    await session.execute(`KILL CONNECTION ${id}`).catch((error: unknown) => {
+    await session.execute(`KILL ${target} ${id}`).catch((error: unknown) => {
       if ((error as { errno?: number }).errno !== UNKNOWN_SESSION) throw error;
     });
   }

@@ -1,8 +1,9 @@
 /** Reads the activity of one server from the Performance Schema. It needs only SELECT. */
 import type { ActivityRows } from '@radondb/api/agent-protocol';
-import type { Query } from './sessions.ts';
+import { isNotOperatorSql } from '@radondb/api/v1';
+import { DIGEST_TEXT, HAS_DIGEST, LAST_CALL, type Query, SELECT } from './sessions.ts';
 
-const IS_OWN = `(t.PROCESSLIST_USER LIKE 'radondb|_%' ESCAPE '|' OR t.PROCESSLIST_ID = CONNECTION_ID())`;
+const IS_OWN = `(NOT ${isNotOperatorSql('t.PROCESSLIST_USER')} OR t.PROCESSLIST_ID = CONNECTION_ID())`;
 const SERVER = `SELECT @@report_host, @@max_connections, VARIABLE_VALUE,
     (SELECT COUNT(*) FROM performance_schema.threads WHERE NAME = 'thread/sql/one_connection')
   FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Questions'`;
@@ -13,18 +14,24 @@ const OWN_QUESTIONS = `SELECT THREAD_ID, SUM(COUNT_STAR) FROM performance_schema
  * An applier's PROCESSLIST_TIME counts from the start on the primary, and its PROCESSLIST_INFO can
  * be NULL.
  */
-const SESSIONS = `SELECT t.THREAD_ID, t.PROCESSLIST_ID, t.PROCESSLIST_USER, t.PROCESSLIST_HOST, t.PROCESSLIST_DB,
+const SESSIONS = `${SELECT} t.THREAD_ID, t.PROCESSLIST_ID, t.PROCESSLIST_USER, t.PROCESSLIST_HOST, t.PROCESSLIST_DB,
     t.PROCESSLIST_COMMAND, t.PROCESSLIST_STATE,
     COALESCE(TIMESTAMPDIFF(SECOND, w.APPLYING_TRANSACTION_START_APPLY_TIMESTAMP, NOW(6)), t.PROCESSLIST_TIME),
     IF(x.STATE = 'ACTIVE', x.TIMER_WAIT / 1e12, NULL), LEFT(COALESCE(t.PROCESSLIST_INFO, s.SQL_TEXT), 1024),
     t.NAME = 'thread/sql/one_connection' AND NOT ${IS_OWN},
     t.NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql'),
-    t.PROCESSLIST_INFO IS NOT NULL OR s.END_EVENT_ID IS NULL
+    t.PROCESSLIST_INFO IS NOT NULL OR s.END_EVENT_ID IS NULL,
+    COALESCE(IF(x.STATE = 'ACTIVE' AND t.PROCESSLIST_COMMAND = 'Sleep' AND s.EVENT_NAME <> 'statement/com/Execute', ${LAST_CALL}, NULL),
+      IF(${HAS_DIGEST}, ${DIGEST_TEXT}, NULL)) AS digested, IF(${HAS_DIGEST}, s.DIGEST, NULL) AS digest,
+    proxied.THREAD_ID IS NOT NULL AS is_proxied, FLOOR(100 * g.WORK_COMPLETED / NULLIF(g.WORK_ESTIMATED, 0)) AS progress
   FROM performance_schema.threads t
   LEFT JOIN performance_schema.events_transactions_current x ON x.THREAD_ID = t.THREAD_ID
   LEFT JOIN performance_schema.events_statements_current s ON s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0
   LEFT JOIN (SELECT DISTINCT THREAD_ID, APPLYING_TRANSACTION_START_APPLY_TIMESTAMP
     FROM performance_schema.replication_applier_status_by_worker WHERE APPLYING_TRANSACTION <> '') w ON w.THREAD_ID = t.THREAD_ID
+  LEFT JOIN performance_schema.events_stages_current g ON g.THREAD_ID = t.THREAD_ID AND g.END_EVENT_ID IS NULL
+  LEFT JOIN (SELECT DISTINCT THREAD_ID FROM performance_schema.user_variables_by_thread
+    WHERE VARIABLE_NAME = 'radondb_proxy') proxied ON proxied.THREAD_ID = t.THREAD_ID
   WHERE t.PROCESSLIST_ID IS NOT NULL`;
 /**
  * The thread of the transaction `id`. A row lock has the ID of the thread that created it, which is
@@ -54,6 +61,12 @@ const METADATA_LOCKS = `SELECT w.OWNER_THREAD_ID, h.OWNER_THREAD_ID AS holder, w
   LIMIT 5000`;
 const DIGESTS = `SELECT SCHEMA_NAME, DIGEST, LEFT(DIGEST_TEXT, 1024), COUNT_STAR, SUM_TIMER_WAIT / 1e9, SUM_ROWS_EXAMINED
   FROM performance_schema.events_statements_summary_by_digest`;
+
+/** It needs PROCESS. A lock's ID ends with its tablespace, page and record, and its address. */
+export const INNODB_TRANSACTIONS = `SELECT trx_mysql_thread_id, SUBSTRING_INDEX(SUBSTRING_INDEX(trx_requested_lock_id, ':', -4), ':', 3) AS record,
+    trx_isolation_level IN ('REPEATABLE READ', 'SERIALIZABLE') OR trx_query IS NOT NULL AS has_snapshot, trx_rows_modified,
+    (SELECT COUNT FROM information_schema.INNODB_METRICS WHERE NAME = 'trx_rseg_history_len') AS unpurged
+  FROM information_schema.INNODB_TRX`;
 
 export async function readActivity(query: Query): Promise<ActivityRows> {
   return {

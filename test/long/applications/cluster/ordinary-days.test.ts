@@ -12,7 +12,7 @@ import { SteadyWriter } from '../../../support/workloads/steady-writer.ts';
 import { Day } from './ordinary-days/day.ts';
 import { fill, STATEMENTS } from './ordinary-days/statements.ts';
 import { PROGRAMS, TOOLS } from './ordinary-days/tools.ts';
-import { startWitness } from './ordinary-days/witness.ts';
+import { startWitness, watchFindings } from './ordinary-days/witness.ts';
 
 process.env['RADONDB_TEST_SETTINGS'] = 'production';
 process.env['RADONDB_TEST_SYNC_MS'] ??= '2';
@@ -42,15 +42,19 @@ test('an ordinary day', { skip }, async (t) => {
       const options = { connect: () => day.connect(), first: writers.length * 1e7, pauseMs: 50 };
       const writer = writes ? new SteadyWriter(options) : undefined;
       if (writer) writers.push(writer);
+      const findings = watchFindings(day);
       const failure = await activity(day, random.fork(`${name} ${writes}`), isFull).then(
         () => undefined,
         (error) => error,
       );
+      // These two do block writers, and status is right to say so.
+      const mayBlock = /locks the tables|mysqlcheck/.test(name);
+      const found = (await findings.stop()).filter((it) => !(mayBlock && / lock on /.test(it)));
       await writer?.close();
       await day.replicated();
       const { harm, alerts } = await witness.news();
       if (alerts.length > 0) step.diagnostic(alerts.join(', '));
-      assert.deepEqual([...harm, ...(writer?.errors ?? [])], [], failure?.stack);
+      assert.deepEqual([...harm, ...found, ...(writer?.errors ?? [])], [], failure?.stack);
       assert.ifError(failure);
     });
 

@@ -90,7 +90,7 @@ async function fillAndMakeRoom(demo: DemoCluster): Promise<void> {
   assert.notEqual(refused.code, 0);
   assert.match(refused.err, /ERROR 1290 .*--read-only/);
   assert.equal(await demo.sql('select count(*) from shop.t'), '1', 'reads go on');
-  assert.match(await demo.ok('status', 'demo'), /MiB are free .*increase spec\.storage\.size/);
+  assert.match(await demo.ok('status', 'demo'), /disk full.*MiB are free .*free space on/s);
 
   rmSync(ballast);
   await demo.eventually('writes go on', async () => {

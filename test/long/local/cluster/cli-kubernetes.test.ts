@@ -115,10 +115,13 @@ describe('operations on a cluster of npm start', { skip }, () => {
     );
   });
 
-  it('doctor finds nothing wrong', async () => {
+  it('doctor misses only a BackupSchedule', async () => {
     for (const out of [await ok('doctor'), await demo.ok('doctor')]) {
       assert.match(out, /^ok webhook: The webhook rejected an invalid spec/m);
-      assert.match(out, /^ok cluster default\/demo: Ready, 3\/3 members\.\nNothing is wrong\.\n$/m);
+      assert.match(
+        out,
+        /^ok cluster default\/demo: Ready, 3\/3 members\.\n! {2}backups: .*\n.*\n0 problems, 1 warning\.\n$/m,
+      );
     }
   });
 

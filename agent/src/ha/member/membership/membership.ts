@@ -43,6 +43,12 @@ const RAFT_MS = 10_000;
 const SWITCHOVER_MS = 20_000;
 /** A commit that waits longer than this may have lost its acknowledgement. */
 const STUCK_MS = 1_000;
+const CHANGING = 'changing the cluster membership';
+const WITHOUT_CHANGE: Partial<Record<MembershipStep['do'], string>> = {
+  nudge: 'committing a transaction to release waiting commits',
+  admit: 'admitting a replica',
+  adopt: 'applying the voter set',
+};
 
 interface NewDisk {
   readonly incarnation: string;
@@ -59,6 +65,9 @@ export class Membership {
   /** The refused members that have been removed from raft, and will rejoin with the new disk. */
   readonly #returning = new Map<number, NewDisk>();
   #waitingSinceMs: number | null = null;
+  #doing = CHANGING;
+  /** The error of the last attempt. A step that keeps failing, as on a full disk, is logged once. */
+  #failure: string | null = null;
   /** The change in progress. A leaving voter may already have stopped acknowledging for it. */
   #begun: { readonly epoch: number; readonly version: number } | null = null;
 
@@ -82,8 +91,9 @@ export class Membership {
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const delayMs = await this.#once(signal).catch((error: unknown) => {
-        if (!signal.aborted)
-          this.#context.log.warn({ error: String(error) }, 'membership change failed; retrying');
+        if (!signal.aborted && this.#failure !== String(error))
+          this.#context.log.warn({ error: String(error) }, `${this.#doing} failed; retrying`);
+        this.#failure = String(error);
         return CHECK_MS;
       });
       if (delayMs > 0) await this.#bell.tick(delayMs, signal);
@@ -92,6 +102,7 @@ export class Membership {
 
   async #once(signal: AbortSignal): Promise<number> {
     if (this.#isSettled()) {
+      this.#failure = null;
       this.#context.findings.clear('MembersAsWanted');
       return IDLE_MS;
     }
@@ -105,11 +116,13 @@ export class Membership {
       reportMembership(this.#context, step.reason, step.message);
       return CHECK_MS;
     }
-    this.#context.log.info(
-      { ...step, change: undefined, voters: step.do === 'change' ? step.change.voters : undefined },
-      'changing the cluster membership',
-    );
+    const doing = WITHOUT_CHANGE[step.do] ?? CHANGING;
+    const voters = step.do === 'change' ? step.change.voters : undefined;
+    if (this.#failure === null || doing !== this.#doing)
+      this.#context.log.info({ ...step, change: undefined, voters }, doing);
+    this.#doing = doing;
     await this.#perform(step, signal);
+    this.#failure = null;
     return 0;
   }
 

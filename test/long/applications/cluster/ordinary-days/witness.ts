@@ -78,3 +78,22 @@ export async function startWitness(day: Day) {
     },
   };
 }
+
+/** Collects the findings about clients that `status` shows until `stop` is called. */
+export function watchFindings({ demo }: Day) {
+  const stopped = new AbortController();
+  const found = new Set<string>();
+  const watching = (async () => {
+    do {
+      const { out } = await demo.inProcess('status', 'demo');
+      for (const line of out.match(/^ {2}- .*$/gm) ?? []) found.add(line);
+    } while (await sleep(5_000, true, { signal: stopped.signal }).catch(() => false));
+  })();
+  return {
+    async stop(): Promise<string[]> {
+      stopped.abort();
+      await watching;
+      return [...found];
+    },
+  };
+}
