@@ -3,7 +3,7 @@ export const HISTORY_SCRIPT = `
 // uPlot calls these functions whenever it draws, so the colors follow the scheme.
 const colour = (name) => () => getComputedStyle(document.documentElement).getPropertyValue('--' + name);
 const WAIT_COLOURS = ['s5', 's0', 's3', 's4', 's1', 's2', 's7'];
-const MARKS = { failover: 'bad', crash: 'bad', switchover: 'accent', start: 'dim', backup: 'good' };
+const MARKS = { failover: 'bad', crash: 'bad', interruption: 'busy', switchover: 'accent', restart: 'dim', start: 'dim', backup: 'good' };
 const seconds = (time) => Date.parse(time) / 1000;
 
 function startHistory(frame) {

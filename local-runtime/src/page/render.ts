@@ -66,7 +66,9 @@ function finding({ message, advice, commands }: ClientFinding): Html {
 
 function roleFacts({ cluster: { status } }: ClusterView): Html {
   const sites = status?.sites;
-  const primary = fact('primary', status?.primary ?? 'none');
+  // With a full disk, the status names no primary, although one is running.
+  const running = status?.members?.find(({ state }) => state === 'primary');
+  const primary = fact('primary', status?.primary ?? running?.name ?? 'none');
   if (sites === undefined) return primary;
   return html`${sites.role === 'Standby' ? fact('lead', sites.lead ?? 'none') : primary}
     ${fact('active site', `${sites.active}, term ${sites.term}`)}${fact('link', sites.link.toLowerCase())}
@@ -123,7 +125,7 @@ function interruptions({ cluster }: ClusterView): Html {
       at,
       cause,
       unavailableMs: total,
-    }) => html`<li><div class="what"><span class="cause" title="${cause}">${cause}</span>
+    }) => html`<li><div class="what brief"><span class="cause" title="${cause}">${cause}</span>
     <time datetime="${at}">${utc(at)}</time><strong>${ms(total)}</strong></div></li>`,
   );
   if (rows.length === 0) return html``;

@@ -13,9 +13,6 @@ export interface State {
   readonly causes: readonly string[];
 }
 
-/** While no writes are accepted, these conditions only repeat the cause. */
-const CONSEQUENCES: readonly string[] = ['Ready', 'Redundant', 'ReplicationHealthy'];
-
 export function stateOf(
   view: ClusterView,
   loads: Loads,
@@ -28,30 +25,24 @@ export function stateOf(
   if (notManaged !== undefined)
     return { tone: 'unknown', headline: 'State unknown', findings, causes: [notManaged.message] };
   const service = serviceOf(cluster);
-  const told = [
-    'Reconciling',
-    'NotFollowing',
-    ...findings.flatMap((it) => it.explains),
-    ...(service ? [] : CONSEQUENCES),
-  ];
-  const messages = (cluster.status?.conditions ?? [])
+  const { conditions = [], members } = cluster.status ?? {};
+  const isVoterMissing = conditions.some(({ reason }) => reason === 'VotersMissing');
+  // A member that is down appears in several conditions, of which one is kept.
+  const repeat = service && isVoterMissing ? 'MembersNotReady' : 'VotersMissing';
+  const told = ['Reconciling', 'NotFollowing', repeat, ...findings.flatMap((it) => it.explains)];
+  const messages = conditions
     .filter((it) => needsAttention(it) && !told.includes(it.type) && !told.includes(it.reason))
     // The cards show the states of the members.
     .map(({ message }) => message.replace(/ Member states: .*/s, ''));
   const shown = { findings, causes: [...new Set([...messages, ...clients.unchecked])] };
-  const primary = cluster.status?.members?.find(({ role }) => role === 'primary')?.name;
+  const primary = members?.find(({ role }) => role === 'primary')?.name;
   const worst = findings.find(({ level, member }) => level === 'problem' && member === primary);
   if (worst !== undefined && (service !== null || worst.kind === 'disk'))
     return { ...shown, tone: 'bad', headline: worst.effect };
   if (service === null) return { ...shown, tone: 'bad', headline: 'No writes' };
   const doubt = doubtOf(view, loads, nowMs);
-  if (doubt !== null)
-    return {
-      findings,
-      tone: 'unknown',
-      headline: 'State not confirmed',
-      causes: [doubt, ...shown.causes],
-    };
+  const causes = [doubt ?? [], shown.causes].flat();
+  if (doubt !== null) return { findings, causes, tone: 'unknown', headline: 'State not confirmed' };
   const isWell = isTrue(cluster, 'Ready') && findings.length === 0;
   const tone = clients.unchecked.length > 0 ? 'unchecked' : 'good';
   return { ...shown, tone: isWell ? tone : 'busy', headline: service };

@@ -22,6 +22,13 @@ test('a failover is one sentence', () => {
   });
 });
 
+test('a member that is down is mentioned once', () => {
+  const notReady = aCondition('Ready', 'False', 'MembersNotReady', 'shop-1 is down.');
+  const { tone, causes } = stateWith(notReady, ...FAILING_OVER.slice(3));
+  assert.deepEqual([tone, causes], ['busy', ['Losing another member would stop writes.']]);
+  assert.deepEqual(stateWith(notReady, FAILING_OVER[4]).causes, ['shop-1 is down.']);
+});
+
 test('a read-only or unmanaged cluster is not said to accept writes', () => {
   const readOnly = aCondition('ReadOnly', 'True', 'ReadOnlyInForce', 'It is read-only.');
   assert.equal(stateWith(readOnly).headline, 'Read-only');

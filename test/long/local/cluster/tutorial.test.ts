@@ -57,7 +57,8 @@ describe('the local tutorial', { skip: await skipWithout('chromium') }, () => {
     const { local } = await demo.member((await demo.status()).primary);
     const out = await shell(blocksOf('Fail over')[0].replace('PID', local.mysqldPid));
     assert.match(out, /first.*second/s);
-    await tile('Last outage').getByText('failover at').waitFor();
+    await page.locator('.timeline .kind.failover').first().waitFor();
+    assert.match(await tile('Last outage').innerText(), /just now|min ago|In progress/);
     await demo.whole();
     t.diagnostic(JSON.stringify(await page.evaluate('[...states]'), null, 1));
   });
@@ -113,7 +114,7 @@ describe('the local tutorial', { skip: await skipWithout('chromium') }, () => {
     await screenshot(page, 'tutorial-down');
     await shell(blocksOf('Start the cluster')[0]);
     await healthy().waitFor();
-    assert.match(await tile('Last outage').innerText(), /restart at/);
+    assert.match(await page.locator('.timeline li').first().innerText(), /^restart.*stopped/s);
     await screenshot(page, 'tutorial-restarted');
     assert.deepEqual(browser.errors, []);
   });
