@@ -1,5 +1,4 @@
 /** Serves the status page for the clusters of a Kubernetes namespace, with the user's permissions. */
-import { readFindings } from '@radondb/agent-client/activity';
 import { MEMBER_PORTS } from '@radondb/api';
 import type { ClusterView } from '@radondb/local-runtime';
 import { fetchMetrics, type PageSource, serveStatusPage } from '@radondb/local-runtime/page';
@@ -9,8 +8,8 @@ import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { explainKubeError } from '../kube/explain-error.ts';
 import { type Forwarding, forwardPort } from '../kube/forward.ts';
+import { findingsOf } from '../status/client-findings.ts';
 import { historyReport } from '../top/history.ts';
-import { withMemberAgent } from '../top/member-agent.ts';
 import { kubeView } from './kube-view.ts';
 
 export interface KubePageOptions {
@@ -28,10 +27,11 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
     name === undefined
       ? (await listClusters(access, access.namespace)).map(kubeView)
       : [kubeView(await getCluster(access, name))];
-  await read();
+  let listed = (await read()).length;
   const views = async (): Promise<readonly ClusterView[]> => {
     const found = await read();
-    if (found.length === 0) throw new Error(`No MysqlCluster in namespace ${access.namespace}`);
+    listed = found.length;
+    if (listed === 0) throw new Error(`No MysqlCluster in namespace ${access.namespace}`);
     return found;
   };
   const forwardings = new Map<string, Promise<Forwarding>>();
@@ -49,12 +49,7 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
         throw new Error(forwarding.failure() ?? messageOf(error));
       });
     },
-    findings: (cluster) =>
-      readFindings(cluster, {
-        command: source.command,
-        kubectl: (words) => `kubectl ${words}${access.kubectlPlace}`,
-        withAgent: (member, work) => withMemberAgent(access, cluster, member, work),
-      }),
+    findings: (cluster) => findingsOf(access, cluster, listed),
     history: (cluster, period) =>
       historyReport(access, cluster, period).catch((error: unknown) => {
         throw explainKubeError(error);
