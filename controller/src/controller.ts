@@ -2,7 +2,7 @@
 
 import { createMemberClient } from '@radondb/agent-client';
 import {
-  createEventRecorder,
+  BackgroundRecorder,
   type KubeClient,
   type RuntimeMetrics,
   runController,
@@ -40,7 +40,7 @@ export interface ControllersOptions {
 export async function runControllers(options: ControllersOptions): Promise<void> {
   const { client, sources, operator, logger, metrics, stop, fence } = options;
   const members = createMemberClient();
-  const events = createEventRecorder({
+  const events = new BackgroundRecorder({
     client,
     logger,
     reasons: [...new Set(KINDS.flatMap(({ eventReasons }) => eventReasons))],

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import {
   apiVersionOf,
+  BackgroundRecorder,
   CONFIG_MAPS,
   connectByKubeconfig,
-  createEventRecorder,
   createKubeClient,
   createTransport,
   EVENTS,
@@ -135,7 +135,7 @@ describe('the runtime on a real kube-apiserver', { skip: await whyNoControlPlane
   it('records events that the API accepts', async () => {
     const regarding = await client.apply(CONFIG_MAPS, aMap('told'), ours);
     const stop = new AbortController();
-    const recorder = createEventRecorder<'Scaled'>({
+    const recorder = new BackgroundRecorder<'Scaled'>({
       client,
       reasons: ['Scaled'],
       reportingController: 'radondb.com/controller',

@@ -10,7 +10,7 @@ export { retryThrottled } from './client/retry-throttled.ts';
 export { createTransport, type Transport } from './client/transport.ts';
 export { refusal } from './client/watch.ts';
 export type { WriteGuard } from './client/write-guard.ts';
-export { createEventRecorder } from './events/event-recorder.ts';
+export { BackgroundRecorder } from './events/event-recorder.ts';
 export { changedBeyondStatus, type KeySource, keysFrom } from './keys-from.ts';
 export * from './kube-object.ts';
 export { runElected } from './leader/run-elected.ts';

@@ -4,7 +4,6 @@ import type { StoreEvent, WatchedSource } from './ports.ts';
 
 /** A WatchedSource without its object type, so that a controller can hold several kinds. */
 export interface KeySource {
-  readonly name: string;
   whenSynced(signal: AbortSignal): Promise<void>;
   /** The keys of all cached objects. A dependent source returns none. */
   allKeys(): Iterable<string>;
@@ -15,7 +14,6 @@ export interface KeySource {
 export function keysFrom<T>(watched: WatchedSource<T>): KeySource {
   const { source, keysOf, isDependent = false } = watched;
   return {
-    name: source.name,
     whenSynced: (signal) => source.whenSynced(signal),
     *allKeys() {
       if (isDependent) return;

@@ -20,8 +20,6 @@ export interface Preconditions {
 
 export interface WriteOptions extends CallOptions {
   readonly fieldManager?: string;
-  /** The server processes the request but stores nothing. */
-  readonly dryRun?: boolean;
 }
 
 export interface ApplyOptions extends CallOptions {
@@ -31,7 +29,6 @@ export interface ApplyOptions extends CallOptions {
   readonly force: boolean;
   /** `status` writes only status; spec is ignored by the server. */
   readonly subresource?: 'status';
-  readonly dryRun?: boolean;
 }
 
 export interface PatchOptions extends WriteOptions {
@@ -48,7 +45,6 @@ export interface DeleteOptions extends CallOptions {
   readonly propagation?: 'Orphan' | 'Background' | 'Foreground';
   /** Seconds; 0 deletes a pod at once, without waiting for its node. */
   readonly gracePeriodSeconds?: number;
-  readonly dryRun?: boolean;
 }
 
 export interface Selection {
@@ -65,8 +61,6 @@ export interface ListQuery extends Selection {
   readonly limit?: number;
   /** The token of the previous page. */
   readonly continueToken?: string;
-  readonly resourceVersion?: string;
-  readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan';
 }
 
 export interface ListPage {
@@ -216,7 +210,6 @@ export type Reconcile = (key: string, context: ReconcileContext) => Promise<Reco
 /** `reason` must be one that the recorder declares. `note` must not contain secrets. */
 export interface EventToRecord<Reason extends string = string> {
   readonly regarding: KubeObject | ObjectReference;
-  readonly related?: ObjectReference;
   readonly type: 'Normal' | 'Warning';
   readonly reason: Reason;
   /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { EVENT_LIMITS, EventBook } from '../src/events/event-book.ts';
-import { createEventRecorder } from '../src/events/event-recorder.ts';
+import { BackgroundRecorder } from '../src/events/event-recorder.ts';
 import type { EventToRecord, KubeWriter } from '../src/ports.ts';
 import { EVENTS } from '../src/resources.ts';
 import { aFakeApi, aStored, silent } from './support/builders.ts';
@@ -59,7 +59,7 @@ describe('the event recorder', () => {
     await using api = await aFakeApi();
     const { client, signal } = api;
     const stop = new AbortController();
-    const recorder = createEventRecorder<Reason>({ client, reasons, ...who, logger: silent });
+    const recorder = new BackgroundRecorder<Reason>({ client, reasons, ...who, logger: silent });
     const running = recorder.run(AbortSignal.any([stop.signal, api.signal]));
     recorder.record(anEvent({ note: 'ö'.repeat(2_000) }));
     await eventually('the event is there', () => api.server.writes.length === 1);
@@ -97,7 +97,7 @@ describe('the event recorder', () => {
       patch: async (_resource, _name, { value }) => counts.push(value.series.count),
     };
     const stop = new AbortController();
-    const recorder = createEventRecorder({ client, clock, reasons, ...who, logger: silent });
+    const recorder = new BackgroundRecorder({ client, clock, reasons, ...who, logger: silent });
     const running = recorder.run(stop.signal);
     recorder.record(anEvent());
     recorder.record(anEvent());
@@ -117,7 +117,7 @@ describe('the event recorder', () => {
       create: async (_resource, event) => created.resolve(event.metadata.name),
     } as unknown as KubeWriter;
     const stop = new AbortController();
-    const recorder = createEventRecorder({ client, reasons, ...who, logger: silent });
+    const recorder = new BackgroundRecorder({ client, reasons, ...who, logger: silent });
     const running = recorder.run(stop.signal);
     recorder.record(anEvent({ regarding: aStored(`${'a-'.repeat(120)}a`) }));
     const name = await created.promise;
@@ -131,7 +131,7 @@ describe('the event recorder', () => {
     const client = {
       create: () => Promise.reject(new Error('away')),
     } as unknown as KubeWriter;
-    const recorder = createEventRecorder<Reason>({
+    const recorder = new BackgroundRecorder<Reason>({
       client,
       reasons,
       ...who,
@@ -150,7 +150,7 @@ describe('the event recorder', () => {
     api.server.faults.add((request) => request.verb === 'create', fault, 1);
     const stop = new AbortController();
     const { client } = api;
-    const recorder = createEventRecorder<Reason>({ client, reasons, ...who, logger: silent });
+    const recorder = new BackgroundRecorder<Reason>({ client, reasons, ...who, logger: silent });
     const running = recorder.run(AbortSignal.any([stop.signal, api.signal]));
     recorder.record(anEvent({ note: 'lost' }));
     recorder.record(anEvent({ note: 'told' }));

@@ -3,6 +3,7 @@
  * client-node hides the plugin's output and gives it no stdin, which breaks interactive logins.
  */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import type { RequestOptions } from 'node:https';
 import type { User } from '@kubernetes/client-node';
 import { EXEC_PLUGIN } from './kubeconfig-files.ts';
@@ -86,12 +87,9 @@ async function runPlugin(plugin: Plugin, person: Person | null): Promise<Credent
   let stderr = '';
   child.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text));
   child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text));
-  const code = await new Promise<number | null>((resolve, reject) => {
-    child.once('error', (cause) => {
-      const hint = installHint === undefined ? '' : `. ${installHint.trim()}`;
-      reject(new Error(`${command} cannot be started: ${cause.message}${hint}`, { cause }));
-    });
-    child.once('close', resolve);
+  const [code] = await once(child, 'close').catch((cause: Error) => {
+    const hint = installHint === undefined ? '' : `. ${installHint.trim()}`;
+    throw new Error(`${command} cannot be started: ${cause.message}${hint}`, { cause });
   });
   if (code !== 0) throw new Error(`${command} has failed (${code}) ${stderr}`.trim());
   return credentialOf(command, stdout);

@@ -64,13 +64,10 @@ class RawClient implements KubeClient {
   }
 
   async list(resource: Resource, query: ListQuery, options: CallOptions): Promise<ListPage> {
-    const { limit, continueToken, resourceVersion, resourceVersionMatch } = query;
     const path = withQuery(collectionPath(resource, query.namespace), {
       ...selectionQuery(query),
-      limit,
-      continue: continueToken,
-      resourceVersion,
-      resourceVersionMatch,
+      limit: query.limit,
+      continue: query.continueToken,
     });
     const accept =
       query.metadataOnly === true ? { accept: `${METADATA_LIST},application/json` } : {};
@@ -148,14 +145,13 @@ class RawClient implements KubeClient {
   }
 
   async delete(resource: Resource, name: ObjectName, options: DeleteOptions): Promise<void> {
-    const { preconditions, propagation, gracePeriodSeconds, dryRun } = options;
+    const { preconditions, propagation, gracePeriodSeconds } = options;
     const body = {
       apiVersion: 'v1',
       kind: 'DeleteOptions',
       ...(preconditions === undefined ? {} : { preconditions }),
       ...(propagation === undefined ? {} : { propagationPolicy: propagation }),
       ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
-      ...(dryRun === true ? { dryRun: ['All'] } : {}),
     };
     const call = { method: 'DELETE', path: objectPath(resource, name), body } as const;
     await this.#send(call, this.#guarded(options), false);
@@ -213,11 +209,8 @@ class RawClient implements KubeClient {
   }
 }
 
-function writeQuery(options: {
-  readonly fieldManager?: string;
-  readonly dryRun?: boolean;
-}): Record<string, string | undefined> {
-  return { fieldManager: options.fieldManager, dryRun: options.dryRun ? 'All' : undefined };
+function writeQuery({ fieldManager }: WriteOptions): Record<string, string | undefined> {
+  return { fieldManager };
 }
 
 function patchBody(

@@ -158,17 +158,9 @@ async function credentialsOf(config: KubeConfig): Promise<Credentials> {
 function tlsOf(options: RequestOptions): TlsMaterial {
   const { rejectUnauthorized, servername } = options;
   const { checkServerIdentity } = options as Pick<TlsMaterial, 'checkServerIdentity'>;
-  const ca = pem(options.ca);
-  const cert = pem(options.cert);
-  const key = pem(options.key);
-  return {
-    ...(ca === undefined ? {} : { ca }),
-    ...(cert === undefined ? {} : { cert }),
-    ...(key === undefined ? {} : { key }),
-    ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
-    ...(servername === undefined ? {} : { servername }),
-    ...(checkServerIdentity === undefined ? {} : { checkServerIdentity }),
-  };
+  const files = { ca: pem(options.ca), cert: pem(options.cert), key: pem(options.key) };
+  const tls = { ...files, rejectUnauthorized, servername, checkServerIdentity };
+  return Object.fromEntries(Object.entries(tls).filter(([, value]) => value !== undefined));
 }
 
 function pem(value: unknown): string | Buffer | undefined {

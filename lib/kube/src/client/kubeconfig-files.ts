@@ -70,7 +70,7 @@ function userOf(user: Fields, absolute: Absolute): Fields {
     const { token: _inline, ...withoutToken } = rest;
     return {
       ...withoutToken,
-      'auth-provider': authProvider(TOKEN_FILE, { path: absolute(tokenFile) }),
+      'auth-provider': { name: TOKEN_FILE, config: { path: absolute(tokenFile) } },
     };
   }
   if (!isRecord(exec)) return rest;
@@ -78,11 +78,7 @@ function userOf(user: Fields, absolute: Absolute): Fields {
   // A command without a slash is looked up on PATH.
   const isPath = typeof command === 'string' && command.includes('/');
   const plugin = { ...exec, command: isPath ? absolute(command) : command };
-  return { ...rest, 'auth-provider': authProvider(EXEC_PLUGIN, { plugin }) };
-}
-
-function authProvider(name: string, config: Fields): Fields {
-  return { name, config };
+  return { ...rest, 'auth-provider': { name: EXEC_PLUGIN, config: { plugin } } };
 }
 
 function withPaths(fields: Fields, names: readonly string[], absolute: Absolute): Fields {

@@ -27,11 +27,6 @@ export interface EventRecorderOptions<Reason extends string> {
   readonly onDropped?: (why: 'too-many' | 'queue-full' | 'not-sent') => void;
 }
 
-export interface RunningEventRecorder<Reason extends string> extends EventRecorder<Reason> {
-  /** Sends until the signal aborts, then flushes for up to 2 s. Never rejects. Call it once. */
-  run(signal: AbortSignal): Promise<void>;
-}
-
 /** Events beyond this backlog are dropped. */
 const QUEUE_LIMIT = 1_000;
 const SEND_TIMEOUT_MS = 5_000;
@@ -40,13 +35,7 @@ const FLUSH_MS = 2_000;
 const NOTE_BYTES = 1_024;
 const NAME_CHARACTERS = 230;
 
-export function createEventRecorder<Reason extends string>(
-  options: EventRecorderOptions<Reason>,
-): RunningEventRecorder<Reason> {
-  return new BackgroundRecorder(options);
-}
-
-class BackgroundRecorder<Reason extends string> implements RunningEventRecorder<Reason> {
+export class BackgroundRecorder<Reason extends string> implements EventRecorder<Reason> {
   readonly #options: EventRecorderOptions<Reason>;
   readonly #clock: Clock;
   readonly #reasons: ReadonlySet<string>;
@@ -81,6 +70,7 @@ class BackgroundRecorder<Reason extends string> implements RunningEventRecorder<
     this.#wake();
   }
 
+  /** Sends until the signal aborts, then flushes for up to 2 s. Never rejects. Call it once. */
   async run(signal: AbortSignal): Promise<void> {
     // Requests get a separate signal, so that they can finish during the flush.
     const end = new AbortController();
@@ -106,11 +96,8 @@ class BackgroundRecorder<Reason extends string> implements RunningEventRecorder<
     const woken = new AbortController();
     this.#wake = () => woken.abort();
     const either = anySignal(signal, woken.signal);
-    try {
-      await sleep(this.#clock, this.#limits.countEveryMs, either);
-    } catch {
-      // An event was queued or the recorder was stopped. The caller checks both.
-    }
+    // It rejects when an event is queued or the recorder is stopped. The caller checks both.
+    await sleep(this.#clock, this.#limits.countEveryMs, either).catch(() => {});
     this.#wake = () => {};
   }
 
@@ -159,7 +146,6 @@ class BackgroundRecorder<Reason extends string> implements RunningEventRecorder<
       action: event.action.slice(0, 128),
       reason: event.reason,
       regarding,
-      ...(event.related === undefined ? {} : { related: event.related }),
       note: truncate(event.note, NOTE_BYTES),
       type: event.type,
     };

@@ -123,11 +123,8 @@ class Election {
           'the lease cannot be read or written',
         );
       }
-      try {
-        await sleep(this.#clock, this.#times.retryMs * (0.8 + 0.4 * this.#random()), stop);
-      } catch {
-        return null;
-      }
+      const delayMs = this.#times.retryMs * (0.8 + 0.4 * this.#random());
+      await sleep(this.#clock, delayMs, stop).catch(() => {});
     }
     return null;
   }

@@ -57,15 +57,6 @@ export class KeyQueue {
     return this.#ready.size + this.#due.size;
   }
 
-  get running(): number {
-    return this.#running.size;
-  }
-
-  /** The number of scheduled keys. */
-  get waiting(): number {
-    return this.#scheduled.size;
-  }
-
   /** Queues a key for an event. This replaces its schedule, which the next reconcile sets again. */
   add(key: string, now: number): void {
     const heldMs = (this.#heldUntil.get(key) ?? now) - now;

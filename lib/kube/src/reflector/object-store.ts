@@ -45,12 +45,8 @@ export class ObjectStore<T> implements Store<T> {
   byIndex(index: string, value: string): readonly T[] {
     const values = this.#indexes.get(index);
     if (values === undefined) throw new Error(`there is no index ${index}`);
-    const found: T[] = [];
-    for (const key of values.get(value) ?? []) {
-      const entry = this.#entries.get(key);
-      if (entry !== undefined) found.push(entry.object);
-    }
-    return found;
+    const keys = [...(values.get(value) ?? [])];
+    return keys.map((key) => this.get(key)).filter((object) => object !== undefined);
   }
 
   /** Adds or updates an object. */

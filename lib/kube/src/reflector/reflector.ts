@@ -5,7 +5,6 @@
  */
 
 import { once } from 'node:events';
-import type { Backoff } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { ApiError, isForbidden, isGone, WatchSilentError } from '../client/api-error.ts';
 import { type Clock, sleep, systemClock } from '../clock.ts';
@@ -14,12 +13,15 @@ import type { KubeReader, Selection, Source, Store, StoreEvent } from '../ports.
 import type { Semaphore } from '../semaphore.ts';
 import { type Entry, type IndexFunctions, ObjectStore } from './object-store.ts';
 import { type Keeping, keep } from './packed-entry.ts';
-import { NEW_COURSE, nextStep, type Round, type RoundEnd } from './watch-course.ts';
+import {
+  type CourseTimes,
+  NEW_COURSE,
+  nextStep,
+  type Round,
+  type RoundEnd,
+} from './watch-course.ts';
 
-export interface ReflectorTimes {
-  readonly backoff: Backoff;
-  readonly healthyMs: number;
-  readonly minGapMs: number;
+export interface ReflectorTimes extends CourseTimes {
   /** The server-side timeout of a watch. Up to 25% of jitter is added. */
   readonly watchSeconds: number;
   /** The idle timeout. Most servers send a bookmark about every minute, depending on their etcd. */
@@ -138,11 +140,7 @@ export class Reflector<T> implements Source<T> {
       const step = nextStep(course, round, this.#times, this.#random());
       course = step.course;
       next = step.next;
-      try {
-        await sleep(this.#clock, step.delayMs, signal);
-      } catch {
-        return;
-      }
+      await sleep(this.#clock, step.delayMs, signal).catch(() => {});
     }
   }
 

@@ -122,7 +122,9 @@ function trustStep(
   const bundle = trustedBundle(secret);
   const wanted = bundleFingerprints(bundle) ?? new Set([authority.fingerprint256]);
   const configurations = bundles
-    .filter((held) => !sameSet(bundleFingerprints(held.bundle) ?? new Set(), wanted))
+    .filter(
+      (held) => wanted.symmetricDifference(bundleFingerprints(held.bundle) ?? new Set()).size > 0,
+    )
     .map(({ name }) => name);
   if (configurations.length === 0) return undefined;
   return secret[SECRET_KEYS.nextTrustedSince] === undefined
@@ -176,8 +178,4 @@ function renewAtMs(certificate: ReadCertificate, { times }: CertificateWishes): 
 function parsePastTime(text: string | undefined, nowMs: number): number | undefined {
   const moment = text === undefined ? Number.NaN : Date.parse(text);
   return Number.isFinite(moment) && moment <= nowMs ? moment : undefined;
-}
-
-function sameSet(one: ReadonlySet<string>, other: ReadonlySet<string>): boolean {
-  return one.size === other.size && [...one].every((item) => other.has(item));
 }
