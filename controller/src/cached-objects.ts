@@ -90,12 +90,7 @@ function observed(set: KubeObject): object {
 
 function withoutStatus(object: KubeObject): KubeObject {
   const { status: _status, ...rest } = object;
-  return {
-    ...rest,
-    apiVersion: object.apiVersion,
-    kind: object.kind,
-    metadata: metadataOf(object),
-  };
+  return { ...rest, metadata: metadataOf(object) };
 }
 
 function metadataOf({ metadata }: KubeObject): ObjectMeta {

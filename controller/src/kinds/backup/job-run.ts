@@ -1,5 +1,5 @@
 /** Derives the state of a backup Job from its pod, and fetches its progress. */
-import { get } from 'node:http';
+import { request } from 'node:http';
 import type { V1JobStatus, V1PodStatus } from '@kubernetes/client-node';
 import {
   JOB_PROGRESS_PATH,
@@ -11,6 +11,7 @@ import {
 } from '@radondb/api/backup';
 import type { KubeObject } from '@radondb/kube';
 import { timeoutSignal } from '@radondb/runtime';
+import { readLimited, responseOf } from '@radondb/runtime/http';
 import { BACKUP_REASONS } from './reasons.ts';
 
 /** A Job whose pod cannot start would otherwise block the cluster's later backups for ever. */
@@ -87,22 +88,10 @@ export async function fetchProgress(
   signal: AbortSignal,
 ): Promise<JobProgress | undefined> {
   try {
-    const response = await new Promise<AsyncIterable<string>>((resolve, reject) => {
-      const options = {
-        host: podIp,
-        port: JOB_PROGRESS_PORT,
-        path: JOB_PROGRESS_PATH,
-        agent: false,
-        signal: timeoutSignal(PROGRESS_WITHIN_MS, signal),
-      };
-      get(options, (answer) => resolve(answer.setEncoding('utf8'))).on('error', reject);
-    });
-    let text = '';
-    for await (const chunk of response) {
-      text += chunk;
-      if (text.length > MAX_PROGRESS_BYTES) return undefined;
-    }
-    return parseJobProgress(JSON.parse(text));
+    const target = { host: podIp, port: JOB_PROGRESS_PORT, path: JOB_PROGRESS_PATH, agent: false };
+    const outgoing = request({ ...target, signal: timeoutSignal(PROGRESS_WITHIN_MS, signal) });
+    const body = await readLimited(await responseOf(outgoing), MAX_PROGRESS_BYTES);
+    return body === null ? undefined : parseJobProgress(JSON.parse(body.toString()));
   } catch {
     return undefined;
   }

@@ -1,15 +1,12 @@
 /** The cluster that a Backup or a schedule names, as far as backups depend on it. */
 import {
   applyDefaults,
-  CLUSTER_CONFIG_FILE,
-  type ClusterConfig,
   CONDITION_REASONS,
   type CompleteMysqlClusterSpec,
   type Condition,
   configMapName,
   type MysqlCluster,
   makeChecker,
-  parseClusterConfig,
   recordOf,
   SEPARATION_REASONS,
   statefulSetName,
@@ -20,6 +17,7 @@ import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS, STATEFUL_SETS } from '@radondb/kube/
 import type { Verdict } from '../accounts/verdict.ts';
 import { isStoreOfOriginal } from '../cluster/copy/suspended.ts';
 import type { ReadObject } from '../cluster/observe.ts';
+import { configIn } from '../cluster/persisted-state.ts';
 import { imageIn } from '../cluster/upgrade/facts.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 
@@ -52,7 +50,7 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
   const server = { ...keptImage(read, stored, asked), ...serverDuringUpgrade(object) };
   const spec = { ...asked, mysql: { ...asked.mysql, ...server } };
   const isValid = backup !== undefined && checkBackupSpec(backup).length === 0;
-  const config = configOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) }));
+  const config = configIn(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) }));
   const sharesStore =
     isValid && isStoreOfOriginal(config?.separation, backup.store, name.namespace);
   return {
@@ -85,15 +83,6 @@ function serverDuringUpgrade({ status }: MysqlCluster): Partial<CompleteMysqlClu
   const version = MYSQL_VERSIONS.find((it) => it === mysqlVersion);
   if (upgrade === undefined || version === undefined) return {};
   return { version, image: version === upgrade.from ? upgrade.fromImage : upgrade.toImage };
-}
-
-function configOf(configMap: KubeObject | undefined): ClusterConfig | undefined {
-  try {
-    const text = String(recordOf(configMap?.['data'])[CLUSTER_CONFIG_FILE]);
-    return parseClusterConfig(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
 }
 
 export function conditionOf(

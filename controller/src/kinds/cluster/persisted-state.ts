@@ -21,6 +21,7 @@ import {
 } from '@radondb/api';
 import type { Config } from '@radondb/api/my-cnf';
 import { isMigrating } from '@radondb/api/status';
+import type { KubeObject } from '@radondb/kube';
 import { objectKey } from '@radondb/kube/clusters';
 import { currentIdentity } from './cluster-id.ts';
 import { openPrimary } from './facts/open-primary.ts';
@@ -180,7 +181,10 @@ export function settingsInUse(observation: Observation, asked: Config): Config {
 }
 
 export function readConfig({ cluster, objects }: Observation): ClusterConfig | null {
-  const map = objects.get(objectKey('ConfigMap', configMapName(cluster.metadata.name)));
+  return configIn(objects.get(objectKey('ConfigMap', configMapName(cluster.metadata.name))));
+}
+
+export function configIn(map: KubeObject | undefined): ClusterConfig | null {
   try {
     return parseClusterConfig(JSON.parse(String(recordOf(map?.['data'])[CLUSTER_CONFIG_FILE])));
   } catch {

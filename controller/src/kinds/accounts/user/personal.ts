@@ -8,7 +8,14 @@ import {
 } from '@radondb/api';
 import type { AccountPolicy } from '@radondb/api/agent-protocol';
 import type { LabelSelector } from '@radondb/api/v1';
-import { ApiError, type KubeObject, type KubeReader, type Resource } from '@radondb/kube';
+import {
+  isForbidden,
+  isNotFound,
+  type KubeObject,
+  type KubeReader,
+  type Resource,
+  unless,
+} from '@radondb/kube';
 import { NAMESPACES } from '@radondb/kube/resources';
 import type { ReadObject } from '../../cluster/observe.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
@@ -30,10 +37,7 @@ export async function wasReviewed(
 ): Promise<boolean> {
   const found = await client
     .get(WEBHOOKS, { name: 'radondb-webhook' }, { signal })
-    .catch((error: unknown) => {
-      if (error instanceof ApiError && [403, 404].includes(error.code)) return null;
-      throw error;
-    });
+    .catch(unless((error) => isForbidden(error) || isNotFound(error)));
   const [sinceMs = Number.NaN, createdMs = Number.NaN] = [found?.metadata, metadata].map((it) =>
     Date.parse(it?.creationTimestamp ?? ''),
   );

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import {
   type ClusterConfigMember,
-  type ClusterRecovery,
   type CompleteMysqlCluster,
   FIRST_READER_ID,
   memberNames,
@@ -19,26 +18,13 @@ import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from '.
 
 /** Decisions that persist between reconciles in the ConfigMap. The ID is also on the volumes. */
 export interface PersistedDecisions
-  extends Pick<ClusterModel, 'home' | 'serviceAccountUid' | 'separation'> {
-  readonly clusterId: string;
-  readonly members: readonly ClusterConfigMember[];
+  extends Pick<ClusterModel, 'clusterId' | 'members' | 'bootstrap' | 'defaultsVersion'>,
+    Pick<ClusterModel, 'home' | 'serviceAccountUid' | 'separation' | 'recovery'>,
+    Pick<ClusterModel, 'sourceClaim' | 'temporaryMember' | 'isStandby' | 'migrates'> {
   /** Null if there are no readers and no StatefulSet of former ones. */
   readonly readers: readonly ClusterConfigMember[] | null;
-  readonly bootstrap: boolean;
-  /** Which defaults the cluster was created with: see `versionedDefaults`. */
-  readonly defaultsVersion: number;
-  /** The recovery or restore that is starting this timeline, if any. */
-  readonly recovery?: ClusterRecovery;
-  /** The volume store that a new cluster restores from. */
-  readonly sourceClaim?: string;
-  /** The additional voter that stands in while volumes are replaced. */
-  readonly temporaryMember?: string;
   /** No member may run now. */
   readonly isHalted?: boolean;
-  /** The members report a standby. */
-  readonly isStandby?: boolean;
-  /** `spec.bootstrap.migrate` has not cut over yet. */
-  readonly migrates?: boolean;
 }
 
 /** The operator's part of the model. */
@@ -118,11 +104,7 @@ export function modelOf(options: {
   };
 }
 
-interface ClusterIdentity {
-  readonly name: string;
-  readonly namespace: string;
-  readonly clusterId: string;
-}
+type ClusterIdentity = Pick<ClusterModel, 'name' | 'namespace' | 'clusterId'>;
 
 /** The voters of a new cluster. */
 export function firstMembers(

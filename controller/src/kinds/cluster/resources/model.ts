@@ -88,6 +88,7 @@ export interface ClusterModel {
   readonly extraNames?: readonly string[] | undefined;
   /** The members report a standby, whatever `sites` asks for. */
   readonly isStandby?: boolean;
+  /** `spec.bootstrap.migrate` has not cut over yet. */
   readonly migrates?: boolean;
   readonly classicHashing: boolean;
   readonly backup?: ClusterBackupSpec;

@@ -12,6 +12,6 @@ export interface PlacementContext {
   readonly view: ClusterView;
   readonly windowState: WindowState;
   readonly rollout: RolloutStep;
-  /** Members that are about to be restarted or replaced. */
+  /** Members that are about to be restarted or replaced. The primary is not moved to them. */
   readonly leaving: readonly string[];
 }

@@ -1,35 +1,27 @@
 /** Plans maintenance, the placement of the primary, and reader autoscaling. Pure. */
-import type { CompleteMysqlCluster } from '@radondb/api';
-import type { ClusterView } from '@radondb/api/status';
 import { planAutoscale } from '../autoscale/plan.ts';
 import { storedStatus } from '../facts/stored-status.ts';
 import { combine, type FeaturePlan } from '../feature.ts';
 import type { ScheduledRestarts } from '../maintenance/restarts.ts';
 import { maintenanceStatus, pendingOf } from '../maintenance/status.ts';
-import type { WindowState } from '../maintenance/window-state.ts';
 import type { Observation } from '../observation.ts';
+import type { PlacementContext } from '../roles/context.ts';
 import { planPlacement } from '../roles/plan.ts';
 import type { Roles } from '../roles/select.ts';
-import type { RolloutStep } from '../rollout/next-step.ts';
 
 export interface AutomaticPlan extends FeaturePlan {
   /** The unfinished changes that need the maintenance window. Absent: unknown. */
   readonly pending?: readonly string[];
 }
 
-export function planAutomatic(input: {
-  readonly observation: Observation;
-  readonly cluster: CompleteMysqlCluster;
-  readonly view: ClusterView;
-  readonly windowState: WindowState;
-  readonly roles: Roles | undefined;
-  readonly restarts: ScheduledRestarts;
-  readonly rollout: RolloutStep;
-  /** Members that are about to be restarted or replaced. The primary is not moved to them. */
-  readonly leaving: readonly string[];
-  /** Other unfinished changes that need the window, such as `upgrade to 9.7`. */
-  readonly pending: readonly string[];
-}): AutomaticPlan {
+export function planAutomatic(
+  input: Omit<PlacementContext, 'roles'> & {
+    readonly roles: Roles | undefined;
+    readonly restarts: ScheduledRestarts;
+    /** Other unfinished changes that need the window, such as `upgrade to 9.7`. */
+    readonly pending: readonly string[];
+  },
+): AutomaticPlan {
   const { observation, windowState, roles, restarts, rollout } = input;
   const placement = roles === undefined ? { pending: [] } : planPlacement({ ...input, roles });
   const isRestarting = rollout.kind === 'wait' ? rollout.isHeld !== true : rollout.kind !== 'done';
