@@ -17,7 +17,6 @@ const TYPE_MESSAGES = {
   FieldValueForbidden: 'Forbidden',
   FieldValueTooLong: 'Too long',
   FieldValueTooMany: 'Too many',
-  FieldValueNotFound: 'Not found',
 };
 const WITHOUT_VALUE = new Set<FieldErrorType>([
   'FieldValueRequired',

@@ -38,25 +38,8 @@ export interface KubeObject extends JsonObject {
   metadata: ObjectMeta;
 }
 
+export { isDeepStrictEqual as deepEqual } from 'node:util';
 export { isObject };
-
-/** Equality of JSON values; the order of keys does not count. */
-export function deepEqual(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (Array.isArray(a)) {
-    return (
-      Array.isArray(b) &&
-      a.length === b.length &&
-      a.every((item, index) => deepEqual(item, b[index]))
-    );
-  }
-  if (!isObject(a) || !isObject(b)) return false;
-  const keys = Object.keys(a);
-  return (
-    keys.length === Object.keys(b).length &&
-    keys.every((key) => Object.hasOwn(b, key) && deepEqual(a[key], b[key]))
-  );
-}
 
 /** The value at a path of property names, or undefined if the path does not exist. */
 export function valueAt(value: unknown, path: readonly string[]): unknown {
@@ -74,13 +57,8 @@ export function setAt(target: JsonObject, path: readonly string[], value: unknow
   if (last === undefined) return;
   let current = target;
   for (const key of path.slice(0, -1)) {
-    const next = current[key];
-    if (isObject(next)) current = next;
-    else {
-      const made: JsonObject = {};
-      current[key] = made;
-      current = made;
-    }
+    if (!isObject(current[key])) current[key] = {};
+    current = current[key] as JsonObject;
   }
   if (value === undefined) delete current[last];
   else current[last] = value;

@@ -104,9 +104,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     await running.disposeAsync();
     log.info({ url }, 'API server stopped');
   };
+  const closeOnce = () => (closed ??= close());
   const onAbort = () => {
-    closed ??= close();
-    closed.catch((error: unknown) => log.warn({ error }, 'API server did not stop cleanly'));
+    closeOnce().catch((error: unknown) => log.warn({ error }, 'API server did not stop cleanly'));
   };
   options.signal.addEventListener('abort', onAbort, { once: true });
   if (options.signal.aborted) onAbort();
@@ -117,10 +117,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     token,
     issueToken: (user) => tokens.issue(user),
     failed: store.failed,
-    close: () => {
-      closed ??= close();
-      return closed;
-    },
+    close: closeOnce,
   };
 }
 

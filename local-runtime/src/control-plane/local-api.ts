@@ -10,17 +10,13 @@ import { requestServiceAccountToken } from '../kube/service-account-token.ts';
 import { endProcessesOfKube } from '../processes/orphans.ts';
 import { clientOf } from './connection.ts';
 import { installRbac } from './definitions.ts';
+import type { ApiAddress } from './supervise.ts';
 
 /** The controller's namespace and service account. The webhooks exempt its writes. */
 export const OPERATOR_NAMESPACE = 'radondb-system';
 const CONTROLLER = 'radondb-controller';
 
-export interface LocalApi {
-  readonly url: string;
-  readonly kubeconfigPath: string;
-  readonly caPem: string;
-  /** The administrator's bearer token. */
-  readonly token: string;
+export interface LocalApi extends ApiAddress {
   /** A token for our controller. */
   controllerToken(): Promise<string>;
   /** Starts the garbage collector and namespace controller. Call it after installing the CRDs. */

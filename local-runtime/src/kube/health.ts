@@ -1,30 +1,25 @@
-import { type ClientRequest, get as httpGet, type IncomingMessage } from 'node:http';
+import { type ClientRequest, get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
+import type { TokenAccess } from './service-account-token.ts';
 
 const ANSWER_WITHIN_MS = 2_000;
 
 /** Whether the single-node etcd has elected itself leader. */
 export async function isEtcdHealthy(socketPath: string): Promise<boolean> {
-  return await isOk((onAnswer) => httpGet({ socketPath, path: '/health' }, onAnswer));
+  return await isOk(httpGet({ socketPath, path: '/health' }));
 }
 
-export async function isApiServerReady(server: {
-  readonly url: string;
-  readonly caPem: string;
-  readonly token: string;
-}): Promise<boolean> {
+export async function isApiServerReady(server: TokenAccess): Promise<boolean> {
   const { caPem: ca, token } = server;
   const headers = { authorization: `Bearer ${token}` };
   // Use a new connection, because a pooled one may belong to a server that has exited.
   const options = { ca, headers, agent: false };
-  return await isOk((onAnswer) => httpsGet(`${server.url}/readyz`, options, onAnswer));
+  return await isOk(httpsGet(`${server.url}/readyz`, options));
 }
 
-type Get = (onAnswer: (answer: IncomingMessage) => void) => ClientRequest;
-
-async function isOk(get: Get): Promise<boolean> {
+async function isOk(request: ClientRequest): Promise<boolean> {
   return await new Promise((resolve) => {
-    const request = get((answer) => {
+    request.once('response', (answer) => {
       answer.resume();
       answer.once('close', () => resolve(answer.complete && answer.statusCode === 200));
     });

@@ -7,7 +7,7 @@ import { createTransport, type Transport } from '@radondb/kube';
 const EXPIRATION_SECONDS = 10 * 365 * 24 * 3_600;
 const ANSWER_WITHIN_MS = 10_000;
 
-interface TokenAccess {
+export interface TokenAccess {
   readonly url: string;
   readonly token: string;
   readonly caPem: string;

@@ -8,10 +8,7 @@ const MAX_LOG_BYTES = 16 * 1024 * 1024;
 /** Opens a member's log for appending, after rotating it if it is too large. */
 export async function openAgentLog(path: string): Promise<FileHandle> {
   await mkdir(dirname(path), { recursive: true });
-  const size = await stat(path).then(
-    (it) => it.size,
-    () => 0,
-  );
+  const size = (await stat(path).catch(() => null))?.size ?? 0;
   if (size > MAX_LOG_BYTES) await rename(path, `${path}.1`);
   return await open(path, 'a', 0o600);
 }

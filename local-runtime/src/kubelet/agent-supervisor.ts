@@ -18,7 +18,6 @@ export type AgentState =
   | { readonly phase: 'failed'; readonly why: string; readonly restarts: number };
 
 export interface AgentSupervisorOptions {
-  readonly member: string;
   readonly command: CommandSpec;
   readonly env: NodeJS.ProcessEnv;
   readonly directory: string;
@@ -38,7 +37,6 @@ const ROTATE_EVERY_MS = 10_000;
 
 /** Restarts one agent whenever it exits, as the kubelet does for a container. */
 export class AgentSupervisor {
-  readonly member: string;
   readonly #options: AgentSupervisorOptions;
   readonly #backoff = createBackoff(RESTART_MS);
   readonly #stop = new AbortController();
@@ -47,7 +45,6 @@ export class AgentSupervisor {
   #loop: Promise<void> = Promise.resolve();
 
   constructor(options: AgentSupervisorOptions) {
-    this.member = options.member;
     this.#options = options;
   }
 

@@ -23,8 +23,8 @@ export interface LogLine {
 }
 
 export function parseLogLine(line: string): LogLine | null {
-  const value = parseObject(line);
-  if (value === null) return null;
+  const value = line.startsWith('{') ? tryParseJson(line) : null;
+  if (!isRecord(value)) return null;
   const { time, level, msg, type } = value;
   const timeMs = typeof time === 'number' ? time : Date.parse(String(time));
   if (Number.isNaN(new Date(timeMs).getTime())) return null;
@@ -55,10 +55,4 @@ function show(field: unknown): string {
     return JSON.stringify(field['message']);
   }
   return typeof field === 'string' && /^[^\s"=]+$/.test(field) ? field : JSON.stringify(field);
-}
-
-function parseObject(line: string): Record<string, unknown> | null {
-  if (!line.startsWith('{')) return null;
-  const value = tryParseJson(line);
-  return isRecord(value) ? value : null;
 }

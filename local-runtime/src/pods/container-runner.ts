@@ -38,11 +38,10 @@ export class ContainerRunner {
   #readiness: ProbeState = UNPROBED;
 
   constructor(options: ContainerRunnerOptions) {
-    const { container, process, folder, logFile, fatalFile, setpriv } = options;
+    const { process, folder, logFile, fatalFile, setpriv } = options;
     this.#options = options;
     const command = [process.file, ...process.args];
     this.#supervisor = new AgentSupervisor({
-      member: container.name,
       command:
         setpriv === null
           ? { file: process.file, args: process.args }

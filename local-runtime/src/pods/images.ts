@@ -8,6 +8,7 @@ import {
   type MysqlInstallation,
   ToolMissingError,
 } from '@radondb/binaries';
+import { quote } from '@radondb/runtime/command';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { seriesOfImage } from '../image-series.ts';
 import type { Programs } from '../programs.ts';
@@ -87,10 +88,6 @@ function wrapper(mysqld: MysqlInstallation, setpriv: string | null): string {
   const before = setpriv === null ? [] : [setpriv, '--pdeathsig', 'KILL'];
   const command = [...before, mysqld.mysqld.file, ...mysqld.mysqld.args].map(quote).join(' ');
   return `#!/bin/sh\nexec ${command} "$@" ${mysqld.serverArgs.map(quote).join(' ')}\n`;
-}
-
-function quote(word: string): string {
-  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 /**

@@ -116,7 +116,9 @@ export class Kubelet {
       known.update(pod);
       // Write the status if it differs from the last one that this kubelet wrote.
       this.#scheduleStatusWrite(key);
-      if (pod.metadata.deletionTimestamp !== undefined) this.#onPodTerminating(key, known, pod);
+      // A graceful deletion stops the processes, and then removes the Pod object.
+      if (pod.metadata.deletionTimestamp !== undefined)
+        this.#stopRunner(key, known, pod, () => this.#deletePodObject(pod));
       return;
     }
     if (pod.metadata.deletionTimestamp !== undefined) {
@@ -149,11 +151,6 @@ export class Kubelet {
       setpriv,
       onChange: () => this.#scheduleStatusWrite(key),
     });
-  }
-
-  /** Handles a graceful deletion: stops the processes, and then removes the Pod object. */
-  #onPodTerminating(key: string, runner: PodRunner, pod: KubeObject): void {
-    this.#stopRunner(key, runner, pod, () => this.#deletePodObject(pod));
   }
 
   /** Handles a forced deletion, in which the Pod object is gone before its processes. */

@@ -1,5 +1,5 @@
 /** Writes the Secrets that two sites must agree on: the link's keys and the application account. */
-import { randomBytes, X509Certificate } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { credentialsSecretName, FORMER_KEYS_FILE, LINK_FILES } from '@radondb/api';
 import { NEXT_PASSWORD } from '@radondb/api/v1';
 import { credentialsSecret, newPassword } from '@radondb/controller';
@@ -12,7 +12,7 @@ import {
   unless,
 } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
-import { issueAuthority, issueLeaf } from '@radondb/kube/x509';
+import { issueAuthority, issueLeaf, readCertificate } from '@radondb/kube/x509';
 
 export interface PairedSite {
   readonly client: KubeClient;
@@ -92,12 +92,8 @@ export async function copyCredentials(active: PairedSite, standby: PairedSite): 
 
 /** A Secret can be left over from a site of another name. */
 function isIssuedFor({ site }: PairedSite, secret: Texts | null | undefined): boolean {
-  try {
-    const { subject } = new X509Certificate(secret?.[LINK_FILES.certificate] ?? '');
-    return subject.split('\n').includes(`CN=${site}`);
-  } catch {
-    return false;
-  }
+  const certificate = readCertificate(secret?.[LINK_FILES.certificate]);
+  return certificate?.subject?.split('\n').includes(`CN=${site}`) === true;
 }
 
 function linkSecret({ namespace, secretName: name }: PairedSite, texts: Texts): ObjectToWrite {

@@ -136,8 +136,6 @@ async function execute(
           signal,
         });
         return;
-      default:
-        throw new Error(`unknown action: ${JSON.stringify(action satisfies never)}`);
     }
   } catch (error) {
     if (!isAlreadyExists(error) && !isNotFound(error)) throw error;

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { KubeObject, ObjectMeta, ObjectToWrite } from '@radondb/kube';
 
 /** The parts of a StatefulSet that this controller reads. */
@@ -32,9 +32,7 @@ export function specOf(set: KubeObject): StatefulSetSpec {
 
 /** Changes with the pod template and with nothing else. */
 export function revisionOf(set: KubeObject): string {
-  const digest = createHash('sha256')
-    .update(JSON.stringify(specOf(set).template))
-    .digest('hex');
+  const digest = hash('sha256', JSON.stringify(specOf(set).template));
   return `${set.metadata.name}-${digest.slice(0, 10)}`;
 }
 

@@ -12,7 +12,6 @@ function supervise(t: TestContext, script: string, retryFailedMs = 60_000) {
   mkdirSync(join(folder, 'agent'));
   const states: AgentState[] = [];
   const supervisor = new AgentSupervisor({
-    member: 'demo-0',
     command: { file: process.execPath, args: ['-e', script] },
     env: process.env,
     directory: folder,

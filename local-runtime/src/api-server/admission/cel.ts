@@ -38,16 +38,14 @@ export function conditionsHold(
   conditions: readonly MatchCondition[],
   variables: Record<string, unknown>,
 ): boolean {
-  let failure: unknown;
-  let failed = false;
+  const errors: unknown[] = [];
   for (const { expression } of conditions) {
     try {
       if (policyEnvironment.evaluate(expression, variables) !== true) return false;
     } catch (error) {
-      failure = error;
-      failed = true;
+      errors.push(error);
     }
   }
-  if (failed) throw failure as Error;
+  if (errors.length > 0) throw errors.at(-1);
   return true;
 }

@@ -20,19 +20,13 @@ export function appliedByClient(
 ): FieldSet {
   const text = live?.metadata.annotations?.[ANNOTATION];
   if (manager !== KUBECTL || text === undefined) return emptySet();
-  const last = parse(text);
-  if (last === null) return emptySet();
+  const last = tryParseJson(text);
+  if (!isObject(last)) return emptySet();
   const changes = compare(last, live, schema);
   return [changes.modified, changes.added, changes.removed].reduce(
     difference,
     fieldsOf(last, schema),
   );
-}
-
-function parse(text: string): unknown {
-  // Any client can write the annotation, so invalid content is ignored.
-  const value = tryParseJson(text);
-  return isObject(value) ? value : null;
 }
 
 /**

@@ -41,12 +41,7 @@ export function authenticate(headers: IncomingHttpHeaders, tokens: Tokens): User
   const impersonated = headers['impersonate-user'];
   const authenticated = [...user.groups, 'system:authenticated'];
   if (typeof impersonated !== 'string') return { ...user, groups: authenticated };
-  const groups = headers['impersonate-group'];
-  const asked =
-    groups === undefined
-      ? []
-      : String(groups)
-          .split(',')
-          .map((one) => one.trim());
+  const groups = headers['impersonate-group']?.toString().split(',') ?? [];
+  const asked = groups.map((one) => one.trim());
   return { username: impersonated, groups: [...asked, 'system:authenticated'] };
 }

@@ -9,13 +9,7 @@ interface Accepted {
 export function parseAccept(header: string | undefined): Accepted[] {
   return (header ?? '*/*').split(',').map((one) => {
     const [type = '', ...rest] = one.split(';').map((part) => part.trim());
-    return {
-      type,
-      parameters: Object.fromEntries(rest.map((part) => part.split('=', 2))) as Record<
-        string,
-        string
-      >,
-    };
+    return { type, parameters: Object.fromEntries(rest.map((part) => part.split('=', 2))) };
   });
 }
 

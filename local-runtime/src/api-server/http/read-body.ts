@@ -1,3 +1,4 @@
+import { tryParseJson } from '@radondb/api';
 import { parseYamlValue } from '@radondb/kube/yaml';
 import { readLimited } from '@radondb/runtime/http';
 import type { Request } from 'express';
@@ -44,12 +45,9 @@ export async function readBody(request: Request): Promise<unknown> {
 }
 
 function fromYaml(text: string): unknown {
-  try {
-    // Clients send server-side applies as JSON, which the YAML parser reads 100 times slower.
-    return JSON.parse(text);
-  } catch {
-    // The body may still be YAML.
-  }
+  // Clients send server-side applies as JSON, which the YAML parser reads 100 times slower.
+  const json = tryParseJson(text);
+  if (json !== undefined) return json;
   try {
     return parseYamlValue(text);
   } catch (cause) {

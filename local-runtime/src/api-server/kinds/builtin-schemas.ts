@@ -1,17 +1,12 @@
 import { isObject, type JsonObject } from '../object.ts';
 import type { Schema } from '../schema/schema.ts';
 import builtin from './builtin.json' with { type: 'json' };
+import type { Resource } from './resource.ts';
 
 /** A built-in kind as Kubernetes' discovery describes it; `schema` names one of `rawSchemas`. */
-export interface BuiltinEntry {
-  readonly group: string;
-  readonly version: string;
-  readonly plural: string;
-  readonly singular: string;
-  readonly kind: string;
-  readonly namespaced: boolean;
-  readonly shortNames: string[];
-  readonly categories: string[];
+export interface BuiltinEntry
+  extends Pick<Resource, 'group' | 'version' | 'plural' | 'singular' | 'kind'>,
+    Pick<Resource, 'namespaced' | 'shortNames' | 'categories'> {
   readonly status: boolean;
   readonly scale: boolean;
   readonly schema: string;

@@ -37,31 +37,24 @@ export function builtinResources(): Resource[] {
   return builtinEntries.map(toResource);
 }
 
-function toResource(entry: BuiltinEntry): Resource {
-  const { group, version, plural, kind } = entry;
+function toResource({ status, scale, schema, ...entry }: BuiltinEntry): Resource {
+  const { group, plural, kind } = entry;
   // Both API groups serve the same Events, which are stored in the form of the core group.
   const isNewEvent = group === 'events.k8s.io';
   const storage = isNewEvent ? '/events' : `${group}/${plural}`;
   return {
-    group,
-    version,
-    plural,
-    singular: entry.singular,
-    kind,
+    ...entry,
     listKind: `${kind}List`,
-    namespaced: entry.namespaced,
-    shortNames: entry.shortNames,
-    categories: entry.categories,
-    hasStatus: entry.status,
-    scale: entry.scale
+    hasStatus: status,
+    scale: scale
       ? {
           specReplicasPath: '.spec.replicas',
           statusReplicasPath: '.status.replicas',
           labelSelectorPath: '.spec.selector',
         }
       : null,
-    schema: builtinSchema(entry.schema),
-    schemaName: entry.schema,
+    schema: builtinSchema(schema),
+    schemaName: schema,
     isCustom: false,
     columns: builtinColumns(storage),
     selectableFields: SELECTABLE[storage] ?? [],

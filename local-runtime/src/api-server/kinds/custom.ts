@@ -57,7 +57,6 @@ function toResource(crd: Crd, version: CrdVersion): Resource {
   const { group, scope, names } = crd.spec;
   const prefix = group.split('.').reverse().join('.');
   const columns = version.additionalPrinterColumns;
-  const { fromStored, toStored } = versionChange(crd, version);
   return {
     group,
     version: version.name,
@@ -82,7 +81,7 @@ function toResource(crd: Crd, version: CrdVersion): Resource {
       deprecation:
         version.deprecationWarning ?? `${group}/${version.name} ${names.kind} is deprecated`,
     }),
-    ...(fromStored && { fromStored, toStored }),
+    ...versionChange(crd, version),
   };
 }
 

@@ -142,16 +142,8 @@ function strip(value: unknown, isPropertyMap: boolean): unknown {
     if (key === '$ref' && typeof inner === 'string') keep(inner.slice(REF.length));
     result[key] = strip(inner, key === 'properties');
   }
-  const allOf = result['allOf'] as Node[] | undefined;
   // Kubernetes wraps a `$ref` that has a description in a single-element `allOf`.
-  return allOf?.length === 1 &&
-    allOf[0]?.['$ref'] !== undefined &&
-    result['properties'] === undefined
-    ? { ...omit(result, 'allOf'), ...allOf[0] }
-    : result;
-}
-
-function omit(node: Node, key: string): Node {
-  const { [key]: _, ...rest } = node;
-  return rest;
+  const { allOf, ...rest } = result as Node & { allOf?: Node[] };
+  const isReference = allOf?.length === 1 && allOf[0]?.['$ref'] !== undefined;
+  return isReference && result['properties'] === undefined ? { ...rest, ...allOf[0] } : result;
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { rawSchemas } from '../kinds/builtin-schemas.ts';
 import type { Resource } from '../kinds/resource.ts';
 import { isObject, type JsonObject } from '../object.ts';
@@ -16,10 +16,8 @@ function pathOf(resource: Pick<Resource, 'group' | 'version'>): string {
 export function index(resources: readonly Resource[]): JsonObject {
   const paths: JsonObject = {};
   for (const path of new Set(resources.map(pathOf))) {
-    const hash = createHash('sha256')
-      .update(JSON.stringify(document(resources, path)))
-      .digest('hex');
-    paths[path] = { serverRelativeURL: `/openapi/v3/${path}?hash=${hash.toUpperCase()}` };
+    const digest = hash('sha256', JSON.stringify(document(resources, path)));
+    paths[path] = { serverRelativeURL: `/openapi/v3/${path}?hash=${digest.toUpperCase()}` };
   }
   return { paths };
 }

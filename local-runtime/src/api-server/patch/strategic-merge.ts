@@ -15,14 +15,6 @@ const RETAIN_KEYS = '$retainKeys';
 export function applyStrategicMerge(
   document: JsonObject,
   patch: JsonObject,
-  schema: Schema,
-): JsonObject {
-  return mergeObject(document, patch, schema);
-}
-
-function mergeObject(
-  document: JsonObject,
-  patch: JsonObject,
   schema: Schema | undefined,
 ): JsonObject {
   if (patch[DIRECTIVE] === 'replace') return omit(patch, DIRECTIVE);
@@ -63,7 +55,7 @@ function asList(value: unknown): unknown[] {
 }
 
 function mergeValue(current: unknown, value: unknown, schema: Schema | undefined): unknown {
-  if (isObject(value)) return mergeObject(isObject(current) ? current : {}, value, schema);
+  if (isObject(value)) return applyStrategicMerge(isObject(current) ? current : {}, value, schema);
   const isMerged = schema?.['x-kubernetes-patch-strategy']?.split(',').includes('merge') === true;
   if (!Array.isArray(value) || !isMerged) return value;
   const mergeKey = schema?.['x-kubernetes-patch-merge-key'];
@@ -96,7 +88,11 @@ function mergeKeyedList(
       continue;
     }
     const index = result.findIndex(isSame);
-    const merged = mergeObject(index < 0 ? {} : (result[index] as JsonObject), item, schema);
+    const merged = applyStrategicMerge(
+      index < 0 ? {} : (result[index] as JsonObject),
+      item,
+      schema,
+    );
     if (index < 0) result.push(merged);
     else result[index] = merged;
   }

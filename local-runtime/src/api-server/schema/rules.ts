@@ -92,17 +92,13 @@ function checkRule(
   variables: Record<string, unknown>,
   { value, schema, path }: Place,
 ): FieldError | null {
+  const place = path === '' ? '<nil>' : path;
   try {
     if (ruleEnvironment.evaluate(rule.rule, variables) === true) return null;
   } catch (error) {
     const named = rule.message ?? rule.rule;
-    return invalidField(
-      path === '' ? '<nil>' : path,
-      schema.type,
-      `${celErrorText(error)} evaluating rule: ${named}`,
-    );
+    return invalidField(place, schema.type, `${celErrorText(error)} evaluating rule: ${named}`);
   }
-  const place = path === '' ? '<nil>' : path;
   const field = rule.fieldPath === undefined ? place : joinPath(path, rule.fieldPath);
   const detail = messageOf(rule, variables);
   const reason: string = rule.reason ?? '';

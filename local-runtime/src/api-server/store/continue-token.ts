@@ -1,3 +1,4 @@
+import { recordOf, tryParseJson } from '@radondb/api';
 import { badRequest } from '../status-error.ts';
 
 /** The position of a paginated list: its revision, and the last key that was returned. */
@@ -14,16 +15,7 @@ export function encodeContinue({ revision, after }: ContinueToken): string {
 
 /** @throws StatusError 400 */
 export function decodeContinue(token: string): ContinueToken {
-  try {
-    const value = JSON.parse(Buffer.from(token, 'base64url').toString()) as {
-      rv?: unknown;
-      start?: unknown;
-    };
-    if (typeof value.rv === 'number' && typeof value.start === 'string') {
-      return { revision: value.rv, after: value.start };
-    }
-  } catch {
-    // Malformed JSON gets the error below.
-  }
+  const { rv, start } = recordOf(tryParseJson(Buffer.from(token, 'base64url').toString()));
+  if (typeof rv === 'number' && typeof start === 'string') return { revision: rv, after: start };
   throw badRequest('continue key is not valid');
 }

@@ -38,18 +38,7 @@ export class History {
   /** The events after a revision, oldest first, or null if some have been discarded. */
   since(revision: number): readonly StoreEvent[] | null {
     if (revision < this.#oldest) return null;
-    return this.#events.slice(this.#firstAfter(revision));
-  }
-
-  #firstAfter(revision: number): number {
-    let low = 0;
-    let high = this.#events.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#events[middle] as StoreEvent).revision <= revision) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return this.#events.slice(this.#events.findLastIndex((it) => it.revision <= revision) + 1);
   }
 
   /** Reverts the objects under `prefix` to an earlier revision. Returns null if it is too old. */

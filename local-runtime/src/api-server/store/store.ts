@@ -18,11 +18,11 @@ interface PendingWrite {
 export interface StoreOptions {
   /** How many changes are remembered for watchers. Each keeps a whole object in memory. */
   readonly historyLimit?: number;
-  /** Bytes of journal after which a snapshot is written. */
-  readonly compactAfterBytes?: number;
 }
 
-const DEFAULTS = Object.freeze({ historyLimit: 1_000, compactAfterBytes: 32 * 1024 * 1024 });
+const HISTORY_LIMIT = 1_000;
+/** Bytes of journal after which a snapshot is written. */
+const COMPACT_AFTER_BYTES = 32 * 1024 * 1024;
 
 /**
  * A key-value store of objects with one global revision counter. A write becomes visible to reads
@@ -30,7 +30,6 @@ const DEFAULTS = Object.freeze({ historyLimit: 1_000, compactAfterBytes: 32 * 10
  */
 export class Store {
   readonly #journal: Journal;
-  readonly #options: Required<StoreOptions>;
   readonly #objects: Map<string, KubeObject>;
   readonly #history: History;
   readonly #listeners = new Set<(event: StoreEvent) => void>();
@@ -47,14 +46,13 @@ export class Store {
 
   constructor(journal: Journal, content: JournalContent, options: StoreOptions = {}) {
     this.#journal = journal;
-    this.#options = { ...DEFAULTS, ...options };
     this.#objects = new Map();
     for (const { key, object } of content.records)
       if (object !== null) this.#objects.set(key, object);
     // A new store begins at 1: `resourceVersion: "0"` means "any" to clients.
     this.#revision = Math.max(content.revision, 1);
     this.#stagedRevision = this.#revision;
-    this.#history = new History(this.#options.historyLimit, this.#revision);
+    this.#history = new History(options.historyLimit ?? HISTORY_LIMIT, this.#revision);
   }
 
   get revision(): number {
@@ -133,7 +131,7 @@ export class Store {
       try {
         await this.#journal.append(batch.map((one) => one.record));
         for (const one of batch) this.#publish(one);
-        if (this.#journal.size > this.#options.compactAfterBytes) await this.compact();
+        if (this.#journal.size > COMPACT_AFTER_BYTES) await this.compact();
       } catch (cause) {
         // The state on disk is now unknown, so no further write is accepted or acknowledged.
         const why = `the journal cannot be written: ${messageOf(cause)}`;
