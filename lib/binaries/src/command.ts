@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { anySignal, codeOf, timeoutSignal } from '@radondb/runtime';
 
 /** A program and the arguments that always come first; append your own to `args`. */
@@ -52,10 +53,7 @@ export async function runCommand(
     options.onStderr?.(text);
   });
   try {
-    const code = await new Promise<number | null>((resolve, reject) => {
-      child.once('error', reject);
-      child.once('close', resolve);
-    });
+    const [code] = (await once(child, 'close')) as [number | null];
     options.signal?.throwIfAborted();
     if (stop.aborted) {
       throw new Error(`${command.file} did not end within ${options.timeoutMs} ms`);

@@ -1,7 +1,6 @@
 // `npm run tools [-- --fetch] [--kube] [--json] [--update-lock]`: which programs are used, and from
 // where.
 
-import { userCacheDir } from './cache.ts';
 import { findKubeParts } from './kube/find.ts';
 import { BUILD_COMMAND, KubeMissingError } from './kube/kube-missing-error.ts';
 import {
@@ -62,7 +61,7 @@ async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<nu
     return args.includes('--help') ? 0 : 2;
   }
   if (args.includes('--update-lock')) {
-    await updateLock({ env, cacheDir: userCacheDir(env) });
+    await updateLock(env);
     process.stdout.write('Updated lib/binaries/mysql.lock.json. Review the diff.\n');
     return 0;
   }

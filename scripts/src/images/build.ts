@@ -28,7 +28,6 @@ export interface BuildOptions extends Pick<DebianOptions, 'onUpdated'> {
   readonly created: string;
   /** Default: scripts/images.lock.json. */
   readonly lock?: ImagesLock;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export interface Built {
@@ -39,11 +38,11 @@ export interface Built {
 
 /** @throws ImageInputError and ToolMissingError for what a person can mend */
 export async function buildImages(options: BuildOptions): Promise<Built> {
-  const { arch, env, signal, onUpdated } = options;
+  const { arch, env, onUpdated } = options;
   const lock = options.lock ?? (await readImagesLock());
   const version = await productVersion();
   const locked = lockedFor(lock, arch);
-  const where = { env, cacheDir: userCacheDir(env), arch, signal, onUpdated };
+  const where = { env, cacheDir: userCacheDir(env), arch, onUpdated };
   const { content: node, sha256 } = await lockedNode(lock, { ...where, root: ROOT });
   const { base, debian } = await withDebianRoot(locked, where, async (root, packages) => ({
     base: await baseTree(root, arch, packages),

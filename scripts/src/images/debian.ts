@@ -26,7 +26,6 @@ export interface DebianOptions {
   readonly arch: DebianArchitecture;
   /** Allows the packages that have replaced locked ones, and gets a warning for each. */
   readonly onUpdated?: ((warning: string) => void) | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -39,7 +38,7 @@ export async function withDebianRoot<T>(
   options: DebianOptions,
   use: (root: string, packages: readonly LockedPackage[]) => Promise<T>,
 ): Promise<T> {
-  const { cacheDir, arch, signal } = options;
+  const { cacheDir, arch } = options;
   const folder = join(cacheDir, 'images', `debian-${arch.name}`);
   const missing = await notThere(folder, locked);
   await using work = await createWorkDir(cacheDir);
@@ -47,7 +46,7 @@ export async function withDebianRoot<T>(
   const root = join(work.path, 'root');
   await mkdir(root);
   const files = packages.map((it) => ({ ...it, uri: '', fileName: fileNameOf(it) }));
-  await unpackAll({ files, dir: folder, root, onPackage: () => {}, signal });
+  await unpackAll({ files, dir: folder, root, onPackage: () => {} });
   return await use(root, packages);
 }
 
@@ -120,8 +119,8 @@ async function openApt(work: string, options: DebianOptions): Promise<PrivateApt
     );
   const dir = join(work, 'apt');
   await mkdir(dir);
-  const { arch, env, signal } = options;
-  const apt = await createPrivateApt({ dir, mirror, arch, env, signal, suites: [DEBIAN_SUITE] });
+  const { arch, env } = options;
+  const apt = await createPrivateApt({ dir, mirror, arch, env, suites: [DEBIAN_SUITE] });
   await updateLists(apt);
   return apt;
 }

@@ -4,7 +4,7 @@ import { spaceOf } from '@radondb/runtime/files';
 import { makeWorkDir, removeAbandonedWork, requireWritable } from '../cache.ts';
 import { acquireFetchLock } from '../mysqld/fetch-lock.ts';
 import { withSignalGuard } from '../mysqld/signal-guard.ts';
-import { executableIn, isComplete, moveIntoPlace, partFolder } from './cache.ts';
+import { isComplete, moveIntoPlace, partFolder } from './cache.ts';
 import { compile } from './compile.ts';
 import { findGo, type Go } from './go.ts';
 import { inspectPart } from './inspect.ts';
@@ -44,7 +44,7 @@ export async function buildParts(options: BuildOptions): Promise<void> {
     for (const part of parts) {
       const version = await pinnedVersionOf(options.pinsDir, part);
       const target = partFolder(cacheDir, part, version);
-      const program = executableIn(target, part);
+      const program = join(target, part);
       const isCached = await isComplete(target, part, version);
       if (isCached && (await inspectPart(KUBE_PARTS[part], program, signal)).ok) continue;
       go ??= await readyGo({ ...options, signal });
@@ -66,7 +66,7 @@ async function buildOne(options: BuildOptions, job: Job): Promise<void> {
   await using work = await makeWorkDir(cacheDir);
   const folder = join(work.path, part);
   await mkdir(folder);
-  const output = executableIn(folder, part);
+  const output = join(folder, part);
   await compile({ go, pinsDir, part, version, output, onProgress, signal });
   onProgress({ step: 'verify', part, detail: 'that it starts' });
   const inspection = await inspectPart(KUBE_PARTS[part], output, signal);

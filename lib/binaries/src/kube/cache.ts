@@ -25,10 +25,6 @@ export function partFolder(cacheDir: string, part: KubePartName, version: string
   return join(cacheDir, `${part}-${version}-${process.platform}-${process.arch}`);
 }
 
-export function executableIn(folder: string, part: KubePartName): string {
-  return join(folder, part);
-}
-
 /** Whether the folder holds the whole program in this version. */
 export async function isComplete(
   folder: string,

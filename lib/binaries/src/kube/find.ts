@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { findOnPath, isFile } from '../on-path.ts';
 import { buildParts } from './build.ts';
-import { executableIn, isComplete, kubeCacheDir, partFolder } from './cache.ts';
+import { isComplete, kubeCacheDir, partFolder } from './cache.ts';
 import { inspectPart } from './inspect.ts';
 import { KubeMissingError } from './kube-missing-error.ts';
 import { KUBE_PARTS, type KubePartName } from './parts.ts';
@@ -118,7 +118,7 @@ async function fromCache(search: Search, source: 'cache' | 'built'): Promise<Kub
   const version = await pinnedVersionOf(options.pinsDir ?? PINS_DIR, name);
   const folder = partFolder(options.cacheDir ?? kubeCacheDir(options.env), name, version);
   if (!(await isComplete(folder, name, version))) return null;
-  const path = executableIn(folder, name);
+  const path = join(folder, name);
   const found = await attempt(search, path, source);
   if (typeof found !== 'string') return found;
   search.passedOver.push({ path, reason: found });

@@ -48,10 +48,5 @@ async function buildInformation(file: string, module: string): Promise<CommandRe
 
 /** Whether `1.9.3` comes before `1.34`; a part that is absent counts as 0. */
 export function isOlder(version: string, oldest: string): boolean {
-  const [left, right] = [version, oldest].map((it) => it.split('.').map(Number));
-  for (const [index, wanted] of (right ?? []).entries()) {
-    const has = left?.[index] ?? 0;
-    if (has !== wanted) return has < wanted;
-  }
-  return false;
+  return version.localeCompare(oldest, 'en', { numeric: true }) < 0;
 }

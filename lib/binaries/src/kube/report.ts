@@ -11,14 +11,10 @@ export type KubeReport = {
 };
 
 /** Where each program is, or why there is none. Never builds. @throws only when aborted */
-export async function describeKubeParts(
-  env: NodeJS.ProcessEnv,
-  signal?: AbortSignal,
-): Promise<readonly KubeReport[]> {
+export async function describeKubeParts(env: NodeJS.ProcessEnv): Promise<readonly KubeReport[]> {
   return await Promise.all(
     KUBE_PART_NAMES.map(async (name) => {
-      const options = { env, build: 'never', ...(signal && { signal }) } as const;
-      const found = await findKubeParts([name], options).then(
+      const found = await findKubeParts([name], { env, build: 'never' }).then(
         (it) => it[name],
         (error: unknown) => {
           if (error instanceof KubeMissingError) return error;

@@ -3,14 +3,7 @@ import type { DebianArchitecture } from './platform.ts';
 import type { PackageFile } from './print-uris.ts';
 import { ToolMissingError } from './tool-missing-error.ts';
 
-export type LockedPackage = {
-  readonly name: string;
-  readonly version: string;
-  readonly architecture: string;
-  /** In bytes. */
-  readonly size: number;
-  readonly sha256: string;
-};
+export type LockedPackage = Omit<PackageFile, 'uri' | 'fileName'>;
 
 /** The pinned packages. The lock names no hosts, so it works with any mirror. */
 export type MysqlLock = {

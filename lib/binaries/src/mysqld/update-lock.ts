@@ -1,25 +1,18 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createWorkDir } from '../cache.ts';
+import { createWorkDir, userCacheDir } from '../cache.ts';
 import { chooseDebianMirror, readAptSources } from './debian-mirror.ts';
 import { LOCK_FILE, lockedPackages, type MysqlLock, readLock } from './lock-file.ts';
 import { ARCHITECTURES } from './platform.ts';
 import { createPrivateApt, resolvePackages, updateLists } from './private-apt.ts';
 import { ToolMissingError } from './tool-missing-error.ts';
 
-export type UpdateLockOptions = {
-  readonly env: NodeJS.ProcessEnv;
-  /** Only for the working folder, which is removed. */
-  readonly cacheDir: string;
-  readonly signal?: AbortSignal;
-};
-
 /**
  * Regenerates the lock file from the mirror, for every architecture. A maintainer must review the
  * diff, because the new digests are trusted from then on.
  * @throws ToolMissingError
  */
-export async function updateLock(options: UpdateLockOptions): Promise<MysqlLock> {
+export async function updateLock(env: NodeJS.ProcessEnv): Promise<void> {
   const mirror = chooseDebianMirror(await readAptSources('/etc/apt'));
   if (mirror === null) {
     const problem = 'No Debian mirror is configured';
@@ -27,16 +20,14 @@ export async function updateLock(options: UpdateLockOptions): Promise<MysqlLock>
   }
   const { series } = await readLock();
   const architectures: Record<string, ReturnType<typeof lockedPackages>> = {};
-  await using work = await createWorkDir(options.cacheDir);
+  await using work = await createWorkDir(userCacheDir(env));
   for (const arch of Object.values(ARCHITECTURES)) {
     const dir = join(work.path, arch.name);
     await mkdir(dir);
-    const { env, signal } = options;
-    const apt = await createPrivateApt({ dir, mirror, arch, env, signal });
+    const apt = await createPrivateApt({ dir, mirror, arch, env });
     await updateLists(apt);
     architectures[arch.name] = lockedPackages(await resolvePackages(apt));
   }
   const lock: MysqlLock = { format: 1, series, architectures };
   await writeFile(LOCK_FILE, `${JSON.stringify(lock, null, 2)}\n`);
-  return lock;
 }

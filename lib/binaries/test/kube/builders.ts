@@ -1,7 +1,7 @@
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { executableIn, partFolder } from '../../src/kube/cache.ts';
+import { partFolder } from '../../src/kube/cache.ts';
 import type { KubePartName } from '../../src/kube/parts.ts';
 import { aFolder, aScript } from '../builders.ts';
 
@@ -49,10 +49,10 @@ export async function aCached(
   stamp: { part?: string; version?: string } | null = {},
 ): Promise<string> {
   const folder = partFolder(cacheDir, part, PINNED[part]);
-  await aProgram(executableIn(folder, part), part);
+  await aProgram(join(folder, part), part);
   const text = JSON.stringify({ part, version: PINNED[part], go: 'go1.27.5', ...stamp });
   if (stamp !== null) await writeFile(join(folder, 'radondb-complete.json'), text);
-  return executableIn(folder, part);
+  return join(folder, part);
 }
 
 /** A folder with a cache, a `bin` for PATH and the pins; nothing is found in it yet. */
