@@ -1,6 +1,6 @@
 /** Backups as the API server has them. */
 import { type Backup, backupTimeOf } from '@radondb/api/v1';
-import { isNotFound } from '@radondb/kube';
+import { isNotFound, unless } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
 import { NotFoundError } from '@radondb/runtime/command';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -8,12 +8,8 @@ import { listAll } from '../kube/list-all.ts';
 
 export async function findBackup(access: KubeAccess, name: string): Promise<Backup | null> {
   const { client, namespace, call } = access;
-  try {
-    return (await client.get(BACKUPS, { namespace, name }, call)) as unknown as Backup;
-  } catch (error) {
-    if (isNotFound(error)) return null;
-    throw error;
-  }
+  const found = await client.get(BACKUPS, { namespace, name }, call).catch(unless(isNotFound));
+  return found as unknown as Backup | null;
 }
 
 /** Oldest first. The cluster itself may have been deleted. */

@@ -16,15 +16,14 @@ import { NotDoneError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { mergePatch } from '../kube/field-manager.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { operate, switchoverRequest } from '../kube/operation.ts';
 import { patientLook } from '../kube/patient-look.ts';
 import { requireSuccessor } from '../kube/require-successor.ts';
 import { withAccess } from '../kube/with-access.ts';
 import type { Terminal } from '../terminal.ts';
 
-interface Options extends KubeOptions {
-  readonly timeout: number;
+interface Options extends WaitOptions {
   readonly force?: boolean;
 }
 

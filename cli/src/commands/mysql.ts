@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -85,12 +86,8 @@ async function runClient(context: Context, login: Login, args: readonly string[]
     const started = spawn(mysql.file, options, { stdio: 'inherit' });
     child = started;
     if (ended !== null) started.kill(ended);
-    return await new Promise<number>((resolve, reject) => {
-      started.once('error', reject);
-      started.once('exit', (code, signal) =>
-        resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])),
-      );
-    });
+    const [code, signal] = (await once(started, 'exit')) as [number | null, NodeJS.Signals];
+    return code ?? 128 + constants.signals[signal];
   } finally {
     await rm(folder, { recursive: true, force: true });
     process.off('SIGINT', ignore).off('SIGTERM', passOn).off('SIGHUP', passOn);

@@ -2,12 +2,11 @@ import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, runOperation } from '../kube/operation.ts';
 
-interface Options extends KubeOptions {
+interface Options extends WaitOptions {
   readonly acceptDataLoss?: true;
-  readonly timeout: number;
 }
 
 export function recoverCommand(context: Context): Command {

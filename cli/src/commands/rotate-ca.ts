@@ -2,12 +2,11 @@ import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption, timeoutOption } from '../duration-option.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, runOperation } from '../kube/operation.ts';
 
-interface Options extends KubeOptions {
+interface Options extends WaitOptions {
   readonly overlap: number;
-  readonly timeout: number;
 }
 
 export function rotateCaCommand(context: Context): Command {

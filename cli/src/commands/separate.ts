@@ -17,16 +17,15 @@ import { conditionOf, followCluster } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { mergePatch } from '../kube/field-manager.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 
-interface Options extends KubeOptions {
+interface Options extends WaitOptions {
   readonly id: string;
   readonly replace?: true;
   readonly independent?: true;
   readonly newTimeline?: true;
   readonly from?: string;
-  readonly timeout: number;
 }
 
 export function separateCommand(context: Context): Command {

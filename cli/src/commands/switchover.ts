@@ -5,15 +5,14 @@ import { type Context, layoutOf } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
-import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { isKube, type WaitOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { operate, SWITCHOVER_MS, switchoverRequest } from '../kube/operation.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { requireCluster } from '../login.ts';
 import { requireRuntime } from '../require-runtime.ts';
 
-interface Options extends KubeOptions {
+interface Options extends WaitOptions {
   readonly to?: string;
-  readonly timeout: number;
 }
 
 /** A controller prepares, and may be in the middle of something else. Milliseconds. */

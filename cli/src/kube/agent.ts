@@ -7,7 +7,7 @@ import {
   type MemberTarget,
 } from '@radondb/agent-client';
 import { authoritySecretName, MEMBER_PORTS, type MysqlCluster, tlsSecretName } from '@radondb/api';
-import { isNotFound, type KubeObject, type Resource } from '@radondb/kube';
+import { isNotFound, type KubeObject, type Resource, unless } from '@radondb/kube';
 import { objectKey, targetOf } from '@radondb/kube/clusters';
 import { PODS, SECRETS } from '@radondb/kube/resources';
 import { ConnectionError, NotDoneError } from '../exit-codes.ts';
@@ -19,10 +19,8 @@ export async function getIfExists(
   resource: Resource,
   name: string,
 ): Promise<KubeObject | undefined> {
-  return await client.get(resource, { namespace, name }, call).catch((error: unknown) => {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  });
+  const found = await client.get(resource, { namespace, name }, call).catch(unless(isNotFound));
+  return found ?? undefined;
 }
 
 /** Null if the member's pod has no address, or the certificates are missing. */

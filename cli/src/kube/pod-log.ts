@@ -1,4 +1,3 @@
-import { StringDecoder } from 'node:string_decoder';
 import { objectPath, refusal, withQuery } from '@radondb/kube';
 import { PODS } from '@radondb/kube/resources';
 import { type LogEntry, LogLines } from '../output/log-lines.ts';
@@ -16,7 +15,6 @@ export interface LogQuery {
   readonly sinceMs?: number;
   /** Of the container's life before this one. */
   readonly previous?: boolean;
-  readonly limitBytes?: number;
 }
 
 /** Pieces of the log's text. @throws ApiError when there is none, ApiUnreachableError */
@@ -25,9 +23,9 @@ export async function* podLog(
   namespace: string,
   query: LogQuery,
 ): AsyncGenerator<string, void, undefined> {
-  const { pod, container = CONTAINER, follow, tailLines, sinceMs, previous, limitBytes } = query;
+  const { pod, container = CONTAINER, follow, tailLines, sinceMs, previous } = query;
   const path = withQuery(objectPath(PODS, { namespace, name: pod }, 'log'), {
-    ...{ container, follow, tailLines, limitBytes },
+    ...{ container, follow, tailLines },
     previous: previous === true ? true : undefined,
     sinceTime: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString(),
   });
@@ -37,9 +35,7 @@ export async function* podLog(
   });
   try {
     if (response.statusCode !== 200) throw await refusal(response);
-    const decoder = new StringDecoder('utf8');
-    for await (const chunk of response) yield decoder.write(chunk as Buffer);
-    yield decoder.end();
+    yield* response.setEncoding('utf8');
   } finally {
     response.destroy();
   }

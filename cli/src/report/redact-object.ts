@@ -47,9 +47,7 @@ export function redactLog(log: string, redact: Redactor): string {
 /** Names of what is in it, and nothing else. */
 function withoutData(secret: KubeObject): KubeObject {
   const hide = (value: unknown): unknown =>
-    value === undefined
-      ? undefined
-      : Object.fromEntries(Object.keys(recordOf(value)).map((key) => [key, REDACTED]));
+    Object.fromEntries(Object.keys(recordOf(value)).map((key) => [key, REDACTED]));
   const { data, stringData, ...rest } = secret;
   return {
     ...(rest as KubeObject),
