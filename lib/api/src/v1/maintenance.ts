@@ -56,6 +56,4 @@ export const maintenanceStatusSchema = Type.Object(
   },
   { description: 'Set with spec.maintenance.' },
 );
-
-export type Maintenance = Static<typeof maintenanceSchema>;
 export type MaintenanceStatus = Static<typeof maintenanceStatusSchema>;

@@ -146,5 +146,3 @@ export function selectionKey({ include, exclude, renameRadondbTo }: SchemaSelect
   const sorted = { include: include?.toSorted(), exclude: exclude?.toSorted(), renameRadondbTo };
   return JSON.stringify(sorted).replace(/^\{\}$/, '');
 }
-
-export type MigrationSpec = Static<typeof migrationSchema>;

@@ -98,6 +98,4 @@ export const monitoringSchema = Type.Object(
   },
   { ...closed, description: 'Monitoring beyond the metrics that every member serves.' },
 );
-
-export type MonitoringSpec = Static<typeof monitoringSchema>;
 export type ExporterSpec = Static<typeof exporterSchema>;

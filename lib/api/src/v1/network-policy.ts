@@ -44,6 +44,4 @@ export const networkPolicySchema = Type.Object(
       'A NetworkPolicy that admits the members, the operator, backup Jobs and the sources listed here. Without this field, a new cluster has no policy.',
   },
 );
-
-export type NetworkPolicySpec = Static<typeof networkPolicySchema>;
 export type NetworkPeer = Static<typeof peerSchema>;

@@ -107,5 +107,3 @@ export const storageSchema = Type.Object(
     }),
   },
 );
-
-export type Storage = Static<typeof storageSchema>;

@@ -20,8 +20,6 @@ export const upgradeSchema = Type.Object(
   { ...closed, description: 'How a change of spec.mysql.version is rolled out.' },
 );
 
-export type UpgradeSpec = Static<typeof upgradeSchema>;
-
 const version = (self: string): string => `${self}.spec.mysql.version`;
 const hasVersion = (self: string): string => `has(${self}.spec.mysql) && has(${version(self)})`;
 

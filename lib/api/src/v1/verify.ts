@@ -64,7 +64,5 @@ export const verifyStatusSchema = Type.Object(
   },
   { description: 'The results of row comparisons.' },
 );
-
-export type Verify = Static<typeof verifySchema>;
 export type VerifyStatus = Static<typeof verifyStatusSchema>;
 export type VerifyDifference = Static<typeof differenceSchema>;
