@@ -57,7 +57,7 @@ export function createPeerClient(options: PeerClientOptions): PeerClient {
   const pool = new PeerConnections(options);
   return {
     ...pool.calls,
-    route: (peer, follow) => pool.route(peer, follow),
+    route: (peer, follow) => followRoute(peer, () => pool.dialOptions(peer), follow),
     healthStream: (peer) => dialHealthStream(peer, pool.dialOptions(peer), pool.headers),
     warm: (peer, stream) => pool.warm(peer, stream),
     isWarm: (peer) => pool.isWarm(peer),
@@ -106,23 +106,17 @@ class PeerConnections {
     });
   }
 
-  route(peer: PeerEndpoint, options: RouteFollowOptions): Promise<void> {
-    return followRoute(peer, () => this.dialOptions(peer), options);
-  }
-
   dialOptions(peer: PeerEndpoint): TlsClientOptions {
     return { ...tlsForPeer(this.#files.current(), peer.name), ...this.#dialling };
   }
 
   warm(peer: PeerEndpoint, stream: () => HealthStream | undefined = () => undefined): () => void {
     const key = keyOf(peer);
-    let entry = this.#warm.get(key);
-    if (entry === undefined) {
-      entry = { holders: 0, answered: false, end: new AbortController() };
-      this.#warm.set(key, entry);
+    const held = this.#warm.getOrInsertComputed(key, () => {
+      const entry = { holders: 0, answered: false, end: new AbortController() };
       void this.#keepWarm(peer, entry, stream);
-    }
-    const held = entry;
+      return entry;
+    });
     held.holders += 1;
     let released = false;
     return () => {
@@ -182,20 +176,18 @@ class PeerConnections {
   }
 
   #agent(peer: PeerEndpoint): Agent {
-    const key = keyOf(peer);
-    let agent = this.#agents.get(key);
-    if (agent === undefined) {
-      agent = new Agent({
-        ...this.dialOptions(peer),
-        // TCP_NODELAY is the agent's default.
-        keepAlive: true,
-        maxFreeSockets: 2,
-        // A resumed session would skip the check of a certificate that has been replaced since.
-        maxCachedSessions: 0,
-      });
-      this.#agents.set(key, agent);
-    }
-    return agent;
+    return this.#agents.getOrInsertComputed(
+      keyOf(peer),
+      () =>
+        new Agent({
+          ...this.dialOptions(peer),
+          // TCP_NODELAY is the agent's default.
+          keepAlive: true,
+          maxFreeSockets: 2,
+          // A resumed session would skip the check of a certificate that has been replaced since.
+          maxCachedSessions: 0,
+        }),
+    );
   }
 }
 

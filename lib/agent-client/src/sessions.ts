@@ -46,10 +46,8 @@ export class MemberSessions {
     this.#cached.delete(member);
     this.#cached.set(member, { session: session.toString('latin1'), scope, verifiedAtMs });
     if (this.#cached.size <= MAX_SESSIONS) return;
-    for (const oldest of this.#cached.keys()) {
-      this.#cached.delete(oldest);
-      return;
-    }
+    const [oldest = ''] = this.#cached.keys();
+    this.#cached.delete(oldest);
   }
 }
 

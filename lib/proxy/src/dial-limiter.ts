@@ -51,8 +51,7 @@ export class DialLimiter {
     if ((this.#busy.get(key) ?? 0) < this.#options.limit) {
       begin();
     } else {
-      const queue = this.#queues.get(key) ?? new Set();
-      this.#queues.set(key, queue);
+      const queue = this.#queues.getOrInsert(key, new Set());
       queue.add(begin);
       abandon = () => {
         queue.delete(begin);

@@ -6,6 +6,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { admits, admitsAll, plainAddress } from '@radondb/api';
 import type { HostPatternsAnswer } from '@radondb/api/agent-protocol';
 import { tick } from '@radondb/runtime';
@@ -110,7 +111,7 @@ export class HostRestrictions implements HostSource {
     if (hosts === null) return;
     const before = this.#own;
     this.#own = hosts.filter((host) => !admitsAll(host));
-    if (isSame(before, this.#own)) return;
+    if (isDeepStrictEqual(before, this.#own)) return;
     this.#revision = randomUUID();
     this.#notify();
   }
@@ -130,14 +131,10 @@ export class HostRestrictions implements HostSource {
     this.#known.set(member, patterns);
     if (revision !== undefined)
       this.#answered.set(member, { revision, untilMs: performance.now() + ANSWER_VALID_MS });
-    if (!isSame(before, patterns)) this.#notify();
+    if (!isDeepStrictEqual(before, patterns)) this.#notify();
   }
 
   #notify(): void {
     for (const listener of [...this.#listeners]) listener();
   }
-}
-
-function isSame(before: readonly string[] | null, now: readonly string[]): boolean {
-  return before?.length === now.length && before.every((it, at) => it === now[at]);
 }

@@ -43,9 +43,7 @@ export class LoginPrimer {
     for (const backend of backends) {
       if (backend.epoch !== this.#epoch) this.#primed.clear();
       this.#epoch = backend.epoch;
-      const key = backendKey(backend);
-      const users = this.#primed.get(key) ?? new Set();
-      this.#primed.set(key, users);
+      const users = this.#primed.getOrInsert(backendKey(backend), new Set());
       if (users.has(user)) continue;
       users.add(user);
       this.#primeIfKnown(user, backend).catch((error: unknown) => {
@@ -71,11 +69,9 @@ export class LoginPrimer {
     login: { readonly user: string; readonly password: string },
   ): Promise<void> {
     const key = `${backendKey(backend)} ${login.user}`;
-    const known = this.#pendingLogins.get(key);
-    if (known !== undefined) return await known;
-    const made = this.#logIn(backend, login).finally(() => this.#pendingLogins.delete(key));
-    this.#pendingLogins.set(key, made);
-    return await made;
+    await this.#pendingLogins.getOrInsertComputed(key, () =>
+      this.#logIn(backend, login).finally(() => this.#pendingLogins.delete(key)),
+    );
   }
 
   async #logIn(

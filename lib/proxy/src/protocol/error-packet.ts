@@ -9,8 +9,6 @@ import { packetOf } from './packet-reader.ts';
 
 /** ER_SERVER_SHUTDOWN: drivers take it as a lost connection and try again. */
 export const ER_SERVER_SHUTDOWN = 1053;
-/** ER_CON_COUNT_ERROR: too many connections. */
-export const ER_CON_COUNT_ERROR = 1040;
 /** The client's host may not connect. */
 export const ER_HOST_NOT_PRIVILEGED = 1130;
 /** ER_OPTION_PREVENTS_STATEMENT, the code of a read-only server. */

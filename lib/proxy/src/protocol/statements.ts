@@ -168,12 +168,7 @@ export class Statements {
   /** The statements, grouped by the context in which they were prepared. @throws UnmovableError */
   byContext(present: ContextValues): (readonly [ContextValues, Statement[]])[] {
     for (const name of CONTEXT) this.#context[name].value ??= present[name];
-    const groups = new Map<Context, Statement[]>();
-    for (const statement of this.#all.values()) {
-      const group = groups.get(statement.context) ?? [];
-      groups.set(statement.context, group);
-      group.push(statement);
-    }
+    const groups = Map.groupBy(this.#all.values(), ({ context }) => context);
     return [...groups].map(([context, statements]) => {
       if (statements.some(({ text }) => text === null)) throw new UnmovableError('StateTooLarge');
       // MySQL fixes the type of a user variable when it prepares a statement.
