@@ -4,6 +4,7 @@
  * would not work, because PIDs are reused and differ between containers.
  */
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { link, open, rename, rm } from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
@@ -16,16 +17,11 @@ export interface DirectoryLock {
   release(): Promise<void>;
 }
 
-function listen(at: string): Promise<net.Server> {
-  return new Promise((resolve, reject) => {
-    const server = net.createServer((socket) => socket.destroy());
-    server.once('error', reject);
-    server.listen(at, () => {
-      // The lock must not keep the process alive.
-      server.unref();
-      resolve(server);
-    });
-  });
+async function listen(at: string): Promise<net.Server> {
+  const server = net.createServer((socket) => socket.destroy());
+  await once(server.listen(at), 'listening');
+  // The lock must not keep the process alive.
+  return server.unref().on('error', () => {});
 }
 
 function isListening(at: string): Promise<boolean> {

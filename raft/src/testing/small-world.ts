@@ -136,9 +136,7 @@ export class SmallWorld {
       storage.append(entries);
       for (const one of messages) {
         const link = `${one.from}>${one.to}`;
-        const waiting = this.#links.get(link);
-        if (waiting === undefined) this.#links.set(link, [one]);
-        else waiting.push(one);
+        this.#links.getOrInsert(link, []).push(one);
       }
       raw.advance();
     }
