@@ -2,7 +2,13 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ClusterConfig, listenHostOf, parseClusterConfig } from '@radondb/api';
+import {
+  type ClusterConfig,
+  isRecord,
+  listenHostOf,
+  parseClusterConfig,
+  tryParseJson,
+} from '@radondb/api';
 import { NEXT_PASSWORD, PREVIOUS_PASSWORD } from '@radondb/api/v1';
 import { ConfigError, codeOf, messageOf } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
@@ -201,12 +207,8 @@ function jsonOf<T>(
   is: (value: unknown) => value is T,
   problems: string[],
 ): T | null {
-  try {
-    const value: unknown = JSON.parse(env[name] ?? fallback);
-    if (is(value)) return value;
-  } catch {
-    // Reported below, like any other invalid value.
-  }
+  const value = tryParseJson(env[name] ?? fallback);
+  if (is(value)) return value;
   problems.push(`${name} must be JSON like ${fallback}, with string values`);
   return null;
 }
@@ -216,10 +218,5 @@ function isStringArray(value: unknown): value is readonly string[] {
 }
 
 function isStringMap(value: unknown): value is Readonly<Record<string, string>> {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !Array.isArray(value) &&
-    isStringArray(Object.values(value))
-  );
+  return isRecord(value) && isStringArray(Object.values(value));
 }

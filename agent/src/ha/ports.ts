@@ -255,7 +255,7 @@ export interface RecoveryFindings {
 }
 
 export interface EvidenceRequest {
-  /** The transactions are known to be void, so the copy may be pruned. */
+  /** No client was told that these transactions had committed, so the copy may be pruned. */
   readonly unacknowledged?: boolean;
   readonly content: GtidSet;
   readonly reason: string;
@@ -291,13 +291,10 @@ export interface RelayPosition {
   readonly offset: number;
 }
 
-export interface ServerContent {
-  readonly superReadOnly: boolean;
-  readonly executed: GtidSet;
-  readonly retrieved: GtidSet;
-  readonly purged: GtidSet;
-  readonly serverUuid: string;
-}
+export type ServerContent = Pick<
+  MysqlObservation,
+  'superReadOnly' | 'executed' | 'retrieved' | 'purged' | 'serverUuid'
+>;
 
 /** Reports unapplied GTIDs that will be dropped unless it rejects ('next'), or were ('done'). */
 export type OnDrop = (dropped: GtidSet, when: 'next' | 'done') => Promise<void>;

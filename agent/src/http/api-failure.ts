@@ -10,14 +10,12 @@ export interface ApiFailure {
 export class ApiFailureError extends Error {
   readonly status: number;
   readonly code: string;
-  readonly details: readonly string[];
 
-  constructor(status: number, code: string, message: string, details: readonly string[] = []) {
+  constructor(status: number, code: string, message: string) {
     super(message);
     this.name = 'ApiFailureError';
     this.status = status;
     this.code = code;
-    this.details = details;
   }
 }
 

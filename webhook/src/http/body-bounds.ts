@@ -48,11 +48,7 @@ export function hasMoreValues(body: Buffer, most: number): boolean {
 /** Queues large bodies until they fit into a memory budget. Small bodies never wait. */
 export class BodyRoom {
   readonly #waiting = new Set<{ readonly bytes: number; readonly enter: () => void }>();
-  #free: number;
-
-  constructor(bytes: number = ROOM_BYTES) {
-    this.#free = bytes;
-  }
+  #free = ROOM_BYTES;
 
   /** @param most the size limit of a body, which is assumed if there is no Content-Length */
   handler(most: number): RequestHandler {

@@ -15,8 +15,7 @@ import {
   type SiteWriter,
 } from '@radondb/api/agent-protocol';
 import { type ServerLogin, Sessions } from '@radondb/mysql/client';
-import { type Clock, type Logger, messageOf, tick } from '@radondb/runtime';
-import type { AgentConfig, AgentCredentials } from '../../config/agent-config.ts';
+import { messageOf, tick } from '@radondb/runtime';
 import { outgoingAddress } from '../../config/local-address.ts';
 import type { AddressBook } from '../cluster/address-book.ts';
 import { currentPrimaryTerm } from '../core/cluster-log.ts';
@@ -32,7 +31,7 @@ import {
   type TunnelTarget,
   type WriterId,
 } from '../site-ports.ts';
-import { ArchiveFallback } from './archive-fallback.ts';
+import { ArchiveFallback, type FallbackParts } from './archive-fallback.ts';
 import { ArchiveKey } from './archive-key.ts';
 import { LinkClient } from './client.ts';
 import { compressing } from './compression.ts';
@@ -55,11 +54,7 @@ const SEED_ASK_MS = 5_000;
 /** Without an answer for this long, the link is down and the lag is unknown. */
 const DOWN_AFTER_MS = 3_000;
 
-export interface LinkParts {
-  readonly config: AgentConfig;
-  readonly credentials: AgentCredentials;
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface LinkParts extends FallbackParts {
   readonly host: SiteHost;
   readonly view: Pick<MemberView, 'cluster' | 'health'>;
   readonly book?: AddressBook;

@@ -28,8 +28,8 @@ export class RestoreError extends Error {
   override readonly name = 'RestoreError';
   readonly code: RestoreFailureReason;
 
-  constructor(code: RestoreFailureReason, message: string, options?: ErrorOptions) {
-    super(message, options);
+  constructor(code: RestoreFailureReason, message: string) {
+    super(message);
     this.code = code;
   }
 }

@@ -1,6 +1,6 @@
 import { constants, copyFile, mkdir, open, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { type GtidSet, intersectGtids, isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
+import { intersectGtids, isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
 import {
   BINLOG_INDEX,
   EVENT_TYPE,
@@ -18,6 +18,7 @@ import {
   syncTree,
   writeJsonDurably,
 } from '@radondb/runtime/files';
+import type { EvidenceRequest } from '../../ports.ts';
 import type { MysqldLayout } from '../layout.ts';
 
 export const MANIFEST = 'manifest.json';
@@ -26,13 +27,8 @@ const LOGS = [
   { kind: 'binlog', index: BINLOG_INDEX },
 ] as const;
 
-interface Evidence {
-  readonly content: GtidSet;
-  readonly reason: string;
-  readonly epoch: number;
+interface Evidence extends Omit<EvidenceRequest, 'signal'> {
   readonly only?: 'binlog' | 'relay-log';
-  /** No client was told that these transactions had committed, so the copy may be pruned. */
-  readonly unacknowledged?: boolean;
 }
 
 /** The fields of a manifest that decide whether another copy is needed. */
