@@ -43,7 +43,7 @@ export function stateOf(
   const doubt = doubtOf(view, loads, nowMs);
   const causes = [doubt ?? [], shown.causes].flat();
   if (doubt !== null) return { findings, causes, tone: 'unknown', headline: 'State not confirmed' };
-  const isWell = isTrue(cluster, 'Ready') && findings.length === 0;
+  const isWell = isTrue(cluster, 'Ready') && findings.length + messages.length === 0;
   const tone = clients.unchecked.length > 0 ? 'unchecked' : 'good';
   return { ...shown, tone: isWell ? tone : 'busy', headline: service };
 }

@@ -30,7 +30,7 @@ h2 span { display: inline-block; color: var(--tone); } h2 span::first-letter { t
 section, #notice, main > .summary { margin-bottom: 32px; }
 nav a { display: inline-block; margin: 0 8px 12px 0; padding: 3px 12px; border: 1px solid var(--line); border-radius: 99px; color: var(--tone); background: var(--tint); text-decoration: none; }
 .summary { padding: 14px 16px; border: 1px solid var(--line); border-radius: 12px; background: var(--tint); }
-.summary ul { list-style: none; } .summary b { font-weight: 600; } .summary ul + ul li + li { color: var(--dim); font-size: 13px; } .summary .copyable { margin-top: 4px; } .summary li { margin-top: 10px; padding-top: 10px; border-top: 1px solid color-mix(in srgb, var(--dim) 22%, transparent); overflow-wrap: anywhere; }
+.summary ul { list-style: none; } .summary b { font-weight: 600; } .summary.bad ul + ul li + li { color: var(--dim); font-size: 13px; } .summary .copyable { margin-top: 4px; } .summary li { margin-top: 10px; padding-top: 10px; border-top: 1px solid color-mix(in srgb, var(--dim) 22%, transparent); overflow-wrap: anywhere; }
 header { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 6px 24px; }
 .facts { display: flex; flex-wrap: wrap; gap: 4px 24px; }
 dt { color: var(--dim); font-size: 11.5px; } dd { overflow-wrap: anywhere; }

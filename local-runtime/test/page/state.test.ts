@@ -29,6 +29,12 @@ test('a member that is down is mentioned once', () => {
   assert.deepEqual(stateWith(notReady, FAILING_OVER[4]).causes, ['shop-1 is down.']);
 });
 
+test('a ready cluster with another problem is not green', () => {
+  assert.equal(stateWith().tone, 'good');
+  const noProxy = aCondition('ProxyReady', 'False', 'ProxyUnavailable', 'No proxy pod is ready.');
+  assert.equal(stateWith(noProxy).tone, 'busy');
+});
+
 test('a read-only or unmanaged cluster is not said to accept writes', () => {
   const readOnly = aCondition('ReadOnly', 'True', 'ReadOnlyInForce', 'It is read-only.');
   assert.equal(stateWith(readOnly).headline, 'Read-only');
@@ -43,7 +49,10 @@ test('a finding replaces the headline and the conditions that it explains', () =
   assert.deepEqual([tone, headline, causes], ['bad', LOCK.effect, []]);
   const ofReplica = stateFor({ findings: [{ ...LOCK, member: 'shop-1' }], unchecked: [] });
   assert.deepEqual([ofReplica.tone, ofReplica.headline], ['busy', 'Accepting writes']);
-  assert.equal(stateFor({ findings: [], unchecked: ['Cannot check.'] }).tone, 'unchecked');
+  assert.equal(
+    stateOf(aView(), new Map(), { findings: [], unchecked: ['Cannot check.'] }, 0).tone,
+    'unchecked',
+  );
 });
 
 test('on Kubernetes, only recent metrics of the primary confirm that it accepts writes', () => {

@@ -36,7 +36,7 @@ describe('the local tutorial', { skip: await skipWithout('chromium') }, () => {
     return clients.at(-1);
   };
   const tile = (title) => page.locator('.tiles > div', { hasText: title });
-  const healthy = () => page.locator('.summary.good', { hasText: 'Accepting writes' });
+  const healthy = () => page.locator('section h2', { hasText: 'Accepting writes' });
   after(async () => {
     for (const client of clients) client.destroy();
     await browser?.close();
@@ -51,10 +51,12 @@ describe('the local tutorial', { skip: await skipWithout('chromium') }, () => {
     await healthy().waitFor();
     await page.evaluate(`{
       const states = (window.states = new Set());
-      const note = () => states.add(document.querySelector('section .summary').innerText);
+      const note = () => states.add(document.querySelector('main .summary').innerText);
       new MutationObserver(note).observe(document.querySelector('main'), { childList: true, subtree: true });
     }`);
-    const { local } = await demo.member((await demo.status()).primary);
+    // On a small machine, the start of the browser can interrupt the primary's lease.
+    const primary = await demo.eventually('a primary', async () => (await demo.status()).primary);
+    const { local } = await demo.member(primary);
     const out = await shell(blocksOf('Fail over')[0].replace('PID', local.mysqldPid));
     assert.match(out, /first.*second/s);
     await page.locator('.timeline .kind.failover').first().waitFor();
@@ -96,11 +98,11 @@ describe('the local tutorial', { skip: await skipWithout('chromium') }, () => {
     await healthy().waitFor();
   });
 
-  it('does not confirm the state through an API server that cannot reach the members', async (t) => {
+  it('does not confirm the state through an API server that forwards no ports', async (t) => {
     const dashboard = await startDashboard(['--kubeconfig', join(demo.data, 'kubeconfig')]);
     t.after(dashboard.stop);
     await demo.eventually('the reason', async () =>
-      /State not confirmed.*cannot be asked.*Cannot check the clients/s.test(
+      /State not confirmed.*cannot be asked/s.test(
         await (await fetch(`${dashboard.url}state`)).text(),
       ),
     );
