@@ -7,7 +7,7 @@ import { explainKubeError } from '../kube/explain-error.ts';
 import { withMemberAgent } from '../top/member-agent.ts';
 
 /** Each member of each cluster takes a forwarded port. */
-const MOST_CLUSTERS = 10;
+const MAX_CLUSTERS = 10;
 
 /** The access to a cluster that `-A` has listed, which can be in another namespace. */
 export function accessTo(access: KubeAccess, { metadata }: MysqlCluster): KubeAccess {
@@ -37,7 +37,7 @@ export async function findingsOf(
     ? access.place
     : ` -n ${access.namespace}${context}${access.place.replace(/^ -n \S+/, '')}`;
   const command = (words: string): string => `${access.command} ${words}${place}`;
-  if (listed > MOST_CLUSTERS)
+  if (listed > MAX_CLUSTERS)
     return {
       findings: [],
       unchecked: [

@@ -3,8 +3,8 @@ import { escapeHtml } from './html.ts';
 import { STYLE } from './style.ts';
 
 /**
- * Polls while the tab is visible. An event stream would not notice a frozen server, and would use up
- * one of the six connections that a browser allows for all tabs.
+ * Polls while the tab is visible. An open event stream would not notice a frozen server, and would
+ * use up one of the six connections that a browser allows for all tabs.
  */
 const SCRIPT = `
 const [main, notice] = ['main', '#notice'].map((it) => document.querySelector(it));
@@ -27,7 +27,7 @@ const poll = async () => {
   if (document.hidden || isPolling) return;
   isPolling = true;
   if (notice.hidden) notice.querySelector('time').textContent = new Date().toISOString().slice(0, 19).replace('T', ' ') + ' UTC';
-  const html = await fetch('/state', { signal: AbortSignal.timeout(5000) }).then((it) => (it.ok ? it.text() : null)).catch(() => null);
+  const html = await fetch('/events', { signal: AbortSignal.timeout(5000) }).then((it) => it.text()).then((it) => JSON.parse(it.slice(it.indexOf('"')))).catch(() => null);
   isPolling = false;
   [notice.hidden, main.hidden] = [html !== null, html === null];
   if (html === null || document.hidden) return;

@@ -53,7 +53,7 @@ function pageApp(readViews: ReadViews, source: PageSource): Express {
   const app = express();
   app.disable('x-powered-by');
   app.use(refuseForeignHosts);
-  app.get(['/', '/state'], async (request, response) => {
+  app.get('/', async (request, response) => {
     const nonce = randomBytes(16).toString('base64');
     response.setHeader(
       'content-security-policy',
@@ -64,10 +64,13 @@ function pageApp(readViews: ReadViews, source: PageSource): Express {
     response.setHeader('x-content-type-options', 'nosniff');
     response.setHeader('referrer-policy', 'no-referrer');
     const body = await render(await isOwnUser(request.socket));
-    const isWhole = request.path === '/';
-    response
-      .type('html')
-      .send(isWhole ? renderDocument(body, nonce, source.command('status')) : body);
+    response.type('html').send(renderDocument(body, nonce, source.command('status')));
+  });
+  // The stream ends after one event, so that no tab holds a connection.
+  app.get('/events', async (request, response) => {
+    const body = await render(await isOwnUser(request.socket));
+    response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
+    response.end(`retry: 1000\nevent: update\ndata: ${JSON.stringify(body)}\n\n`);
   });
   app.use(historyRoutes(readViews, source));
   app.use((_request, response) => {

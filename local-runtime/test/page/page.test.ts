@@ -44,6 +44,13 @@ const VIEW: ClusterView = {
   failovers: [RECORD],
 };
 
+/** The HTML of the one event that `/events` sends. */
+async function updateOf(page) {
+  const response = await fetch(`${page.url}events`);
+  assert.equal(response.headers.get('content-type'), 'text/event-stream');
+  return JSON.parse(/^event: update\ndata: (.*)\n\n$/m.exec(await response.text())[1]);
+}
+
 test('a failover is split into segments that add up to its duration', () => {
   const segments = segmentsOf(RECORD);
   assert.deepEqual(
@@ -117,7 +124,7 @@ test('the page is read-only, accepts only loopback host names and blocks externa
 test('an error replaces the status, and stays text', async (t) => {
   const page = await serveStatusPage(0, () => Promise.reject(new Error('<refused>')));
   t.after(() => page.close());
-  assert.match(await (await fetch(`${page.url}state`)).text(), /No status.*&#60;refused/);
+  assert.match(await updateOf(page), /No status.*&#60;refused/);
 });
 
 test('the page shows a condition that reports a problem by being True', () => {
@@ -140,7 +147,7 @@ test('only requests read the findings, all tabs share a reading, and a failure i
   const findings = t.mock.fn(() => Promise.reject(new Error('forbidden')));
   const page = await serveStatusPage(0, () => [VIEW], { ...LOCAL_SOURCE, findings });
   t.after(() => page.close());
-  const state = async () => await (await fetch(`${page.url}state`)).text();
+  const state = () => updateOf(page);
   let nowMs = 0;
   t.mock.method(performance, 'now', () => nowMs);
   assert.equal(findings.mock.callCount(), 0);
@@ -167,5 +174,5 @@ test('another user of the machine gets no history and no findings, and a wrong p
     return (await promisify(execFile)('bash', ['-c', script], { uid: 65_534, cwd: '/' })).stdout;
   };
   assert.match(await ask('/history'), /^HTTP\/1.1 403.*Only the user who started/s);
-  assert.match(await ask('/state'), /Only the user who started this page can check the clients/);
+  assert.match(await ask('/events'), /Only the user who started this page can check the clients/);
 });
