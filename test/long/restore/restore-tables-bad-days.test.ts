@@ -350,6 +350,30 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
       assert.equal(String(found), '11,21,2,4');
     });
 
+    it(`unties a replaced child from a parent that had been dropped, ${where}`, async () => {
+      await attach();
+      await both(
+        ...PLAIN,
+        'CREATE TABLE child (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES t (id))',
+      );
+      await live(
+        'INSERT INTO shop.child VALUES (1)',
+        'SET foreign_key_checks = 0',
+        'DROP TABLE shop.t',
+        'SET foreign_key_checks = 1',
+      );
+      let deleted = Promise.resolve('The tables were not unlocked.');
+      const spy = (sql, session) => {
+        if (sql !== 'UNLOCK TABLES') return sql;
+        // The first write of a client. The session sends its statements in order.
+        const statements = ['unlock tables', 'SET foreign_key_checks = 1', 'DELETE FROM shop.t'];
+        deleted = Promise.all(statements.map((it) => session.run(it))).then(() => 'Done.', String);
+        return 'SET foreign_key_checks = 0';
+      };
+      await restore(DATABASE, { hasConsumers, spy });
+      assert.equal(await deleted, 'Done.');
+    });
+
     it(`repairs the foreign keys after a swap that was cut off, ${where}`, async () => {
       await attach();
       await both(...PLAIN);

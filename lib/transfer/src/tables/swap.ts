@@ -152,7 +152,9 @@ export async function swapTables(
     await dropReplaced(live, swap, parents, parents);
     const said: string[] = [];
     for (const trigger of triggers) said.push(...(await createProgram(live, schema, trigger)));
-    if (crossing.length > 0) await detachFromLive(live, swap, kept, foreignKeys);
+    // A restored table also adopts the foreign keys that had no parent.
+    if (crossing.length > 0 || !keys.every(({ parent }) => exists(parent)))
+      await detachFromLive(live, swap, kept, foreignKeys);
     return said;
   } finally {
     await live.run('UNLOCK TABLES');
