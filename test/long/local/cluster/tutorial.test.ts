@@ -103,7 +103,7 @@ describe('the local tutorial', { skip: await skipWithout('chromium') }, () => {
     t.after(dashboard.stop);
     await demo.eventually('the reason', async () =>
       /State not confirmed.*cannot be asked/s.test(
-        await (await fetch(`${dashboard.url}state`)).text(),
+        await (await fetch(`${dashboard.url}events`)).text(),
       ),
     );
   });
