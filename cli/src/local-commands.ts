@@ -11,7 +11,7 @@ export function withLocalCommands(
   layout: DataFolderLayout,
 ): string {
   return text.replaceAll(
-    /(?:kubectl )?\bradondb ((?:separate|restore|reset-passwords|scale|switchover|(?:backup )?verify) [a-z\d-]+)/g,
+    /(?:kubectl )?\bradondb ((?:separate|restore|reset-passwords|scale|switchover|resume|up(?= --detach -f)|(?:backup )?verify) [a-z\d-]+)/g,
     (_, command: string) => `${commandName()} ${command}${dataArgument(context, layout)}`,
   );
 }

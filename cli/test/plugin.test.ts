@@ -126,7 +126,7 @@ test('usage that makes no sense ends with 2 before anything is asked', async () 
     [['scale', 'demo', '-1'], /unknown option|1 to 7/],
     [['status', 'demo', '-A'], /cannot be combined/],
     [['explain', 'demo', '--last', '0'], /whole number from 1/],
-    [['doctor', '-o', 'xml'], /must be table or json/],
+    [['doctor', '-o', 'xml'], /Allowed choices are table, json/],
     [['restart'], /missing required argument 'name'/],
   ];
   for (const [args, expected] of wrong) {

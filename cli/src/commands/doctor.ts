@@ -1,4 +1,4 @@
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
 import { checkAgents } from '../doctor/check-agents.ts';
 import { checkClusters } from '../doctor/check-clusters.ts';
@@ -10,29 +10,34 @@ import { checkRoles } from '../doctor/check-roles.ts';
 import { checkStorage } from '../doctor/check-storage.ts';
 import { checkWebhook } from '../doctor/check-webhook.ts';
 import { type Finding, ok } from '../doctor/finding.ts';
-import { EXIT, ExitError } from '../exit-codes.ts';
+import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { isOfThisMachine } from '../kube/agent.ts';
-import { listClusters } from '../kube/clusters.ts';
+import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface Options extends KubeOptions {
+  readonly name?: string | undefined;
   readonly allNamespaces?: boolean;
   readonly operatorNamespace: string;
   readonly output: 'table' | 'json';
 }
 
 export function doctorCommand(context: Context): Command {
+  const output = new Option('-o, --output <format>', 'output format').choices(['table', 'json']);
   return withKubeOptions(
     new Command('doctor')
       .description('Check the CRDs, webhook, controller, permissions, storage and clusters')
+      .argument('[name]', 'limit to one cluster')
       .option('-A, --all-namespaces', 'check clusters in all namespaces')
       .option('--operator-namespace <name>', 'namespace of the operator', 'radondb-system')
-      .option('-o, --output <format>', 'table or json', parseFormat, 'table'),
-  ).action(async (options: Options) => {
-    const findings = await withAccess(context, options, (access) => examine(access, options));
+      .addOption(output.default('table')),
+  ).action(async (name: string | undefined, options: Options) => {
+    if (name !== undefined && options.allNamespaces === true)
+      throw new UsageError('A name cannot be combined with -A: select its namespace with -n');
+    const findings = await withAccess(context, options, (it) => examine(it, { ...options, name }));
     const { terminal } = context;
     const isJson = options.output === 'json';
     terminal.out(isJson ? `${JSON.stringify(findings, null, 2)}\n` : render(findings, terminal));
@@ -56,7 +61,8 @@ async function examine(access: KubeAccess, options: Options): Promise<readonly F
   ];
   // Without its kinds there is nothing more to ask about.
   if (crds.some(({ level }) => level === 'problem')) return base;
-  const clusters = await listClusters(access, namespace);
+  const { name } = options;
+  const clusters = name ? [await getCluster(access, name)] : await listClusters(access, namespace);
   const agents = isLocal ? [] : await checkAgents(access, namespace, options.operatorNamespace);
   return [
     ...base,
@@ -93,9 +99,4 @@ function render(findings: readonly Finding[], terminal: Terminal): string {
 function counted(findings: readonly Finding[], level: 'warning' | 'problem'): string {
   const count = findings.filter((it) => it.level === level).length;
   return `${count} ${level}${count === 1 ? '' : 's'}`;
-}
-
-function parseFormat(text: string): 'table' | 'json' {
-  if (text === 'table' || text === 'json') return text;
-  throw new InvalidArgumentError('It must be table or json.');
 }

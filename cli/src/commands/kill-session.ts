@@ -53,7 +53,9 @@ export function killSessionCommand(context: Context): Command {
       .option('--yes', 'do not ask for confirmation'),
   ).action(
     async (name: string, given: string | undefined, id: number | undefined, options: Options) => {
-      if (SELECTORS.some((it) => options[it] !== undefined) === (id !== undefined))
+      const hasSelectors = SELECTORS.some((it) => options[it] !== undefined);
+      const named = id === undefined ? [] : [id];
+      if (!hasSelectors && id === undefined)
         throw new UsageError(
           'Give either a member and a session ID, or any of --user, --host, --idle, --older-than and --digest',
         );
@@ -64,9 +66,9 @@ export function killSessionCommand(context: Context): Command {
         const by = `${username} on ${hostname()}`;
         const done = await withMemberAgent(access, cluster, member, async (members, target) => {
           const isQueryOnly = options.query === true;
+          const ids = hasSelectors ? await chosen(context, members, target, options, id) : named;
           if (id !== undefined && !isQueryOnly)
             return `closed session ${id} of ${(await members.killSession(target, { id, by }, AGENT_CALL)).user}`;
-          const ids = id === undefined ? await chosen(context, members, target, options) : [id];
           const count = await endAll(members, target, { ids, isQueryOnly, by });
           if (id !== undefined && count === 0)
             throw new NotDoneError(`${member} has no client session with the ID ${id}`);
@@ -84,14 +86,19 @@ async function chosen(
   members: MemberClient,
   target: MemberTarget,
   options: Options,
+  only: number | undefined,
 ): Promise<number[]> {
   const select = async () => {
     const read = await members.activity(target, AGENT_CALL);
-    if (read.transactions === undefined)
+    if (read.transactions === undefined && only === undefined)
       throw tooOld(target.member, 'select sessions, only close one by its ID');
     return selectSessions(sampleOf(read), options);
   };
   const shown = await select();
+  if (only !== undefined) {
+    if (shown.some(({ id }) => id === only)) return [only];
+    throw new NotDoneError(`Session ${only} has ended or no longer matches. Run status again`);
+  }
   if (shown.length === 0) return [];
   terminal.out(`${selectionLines(shown).join('\n')}\n`);
   const ids = new Set(shown.map(({ id }) => id));

@@ -32,8 +32,14 @@ const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD
  */
 const SUMMARIZED: readonly string[] = [
   ...['Starting', 'MembersNotReady', 'NotFollowing', 'VotersMissing'],
-  ...['TooFewMembers', 'ConfigPending', 'ReadOnlyInForce', 'Migrating'],
+  ...['TooFewMembers', 'ConfigPending', 'Migrating'],
 ];
+/** What ends a state that somebody has asked for, by reason. */
+const UNDO: Readonly<Record<string, (name: string) => string>> = {
+  ReadOnlyInForce: () =>
+    'To allow writes, edit the manifest, and run: radondb up --detach -f MANIFEST',
+  Asked: (name) => `radondb resume ${name}`,
+};
 
 export const NO_FINDINGS: ClientFindings = { findings: [], unchecked: [] };
 
@@ -228,8 +234,10 @@ function notes(
       [...lines, ...details].some((line) => printable(line).includes(printable(message))) ||
       (['Stalled', 'Ready', 'Redundant', 'ReplicationHealthy'].includes(type) &&
         members.some(({ why }) => why !== '' && message.includes(why)));
-    if (!isDerived && !isTold && !SUMMARIZED.includes(reason))
-      lines.push(terminal.paint(color, escapeLines(message)));
+    if (isDerived || isTold || SUMMARIZED.includes(reason)) continue;
+    lines.push(terminal.paint(color, escapeLines(message)));
+    const undo = UNDO[reason]?.(cluster.metadata.name);
+    if (undo) lines.push(`  ${terminal.paint('cyan', '→')} ${undo}`);
   }
   // What mysqld's log said comes in several lines.
   return lines.flatMap((it) => it.split('\n')).map((line) => `  ${line}`);

@@ -129,6 +129,8 @@ function todoOf(
   switch (reason) {
     case 'InvalidSpec':
       return `kubectl edit myc ${name}${kubectlPlace}`;
+    case 'ReadOnlyInForce':
+      return `to allow writes: kubectl patch myc ${name} --type merge -p '{"spec":{"readOnly":false}}'${kubectlPlace}`;
     case 'Asked':
       return `${command} resume ${name}${place}`;
     case 'Hibernated':

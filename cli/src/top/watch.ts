@@ -55,7 +55,7 @@ export async function watchActivity(
     } catch (error) {
       if (CONNECTION_LIMIT.test(messageOf(error)))
         context.terminal.err(
-          `warning: ${name} is at its connection limit; asking the agent instead\n`,
+          `warning: ${name} or its application account is at a connection limit; asking the agent instead\n`,
         );
       else if (!replica) throw error;
     }

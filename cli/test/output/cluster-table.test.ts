@@ -59,3 +59,15 @@ test('status says why no primary is elected, also if a member has a part of that
   cluster.status.members = [{ name: 'demo-0', role: 'replica', state: 'closed', why: 'diverged' }];
   assert.deepEqual(local(cluster).slice(3), ['  demo-0: diverged', '  None: diverged.']);
 });
+
+test('status names a setting that stops writes or reconciliation, and how to end it', () => {
+  const words = { command: 'radondb', place: '' };
+  for (const [type, reason, here, onKubernetes] of [
+    ['ReadOnly', 'ReadOnlyInForce', /radondb up --detach -f/, /patch myc demo .*"readOnly":false/],
+    ['Paused', 'Asked', /radondb resume demo/, /radondb resume demo/],
+  ]) {
+    const cluster = clusterWith(READY, { type, status: 'True', reason, message: 'The cause.' });
+    assert.match(local(cluster).join('\n'), new RegExp(`The cause\\.\n +→ .*${here.source}`));
+    assert.match(whyNotReady(cluster, { pods: [], events: [] }, words, 0)[0].todo, onKubernetes);
+  }
+});

@@ -20,13 +20,13 @@ const many = (count: number, more, first = 100) =>
   Array.from({ length: count }, (_, n) => row(first + n, more));
 
 function found(
-  { sessions = [], rowLocks = [], digests = [], isOld = false, ...more },
+  { sessions = [], rowLocks = [], metadataLocks = [], digests = [], isOld = false, ...more },
   cluster = CLUSTER,
 ) {
   const sample = sampleOf({
     server: [['shop-0', '100', '0', String(sessions.length)]],
     sessions: isOld ? sessions.map((it) => it.slice(0, 13)) : sessions,
-    ...{ rowLocks, digests, metadataLocks: [], ownQuestions: [] },
+    ...{ rowLocks, digests, metadataLocks, ownQuestions: [] },
   });
   const facts = {
     member: 'shop-0',
@@ -70,7 +70,10 @@ test('a queue whose pairs are incomplete has one head, and explains the connecti
   assert.deepEqual(
     findings.map((it) => [it.effect, ...it.commands]),
     [
-      ['has 99 sessions blocked by a lock', 'radondb kill-session shop shop-0 1'],
+      [
+        'has 99 sessions blocked by a lock',
+        'radondb kill-session shop shop-0 1 --user app --older-than 9s',
+      ],
       ['refuses new connections'],
     ],
   );
@@ -151,4 +154,59 @@ test('members that cannot be asked are named, once for each cause', async () => 
       unchecked: ['Cannot check the clients of shop-0, shop-1: forbidden'],
     },
   );
+});
+
+const tableLock = (held: string, type = 'TABLE', name = 't', waiter = '2') => [
+  waiter,
+  '1',
+  type,
+  'shop',
+  name,
+  type === 'TABLE' ? 'SHARED_WRITE' : 'EXCLUSIVE',
+  held,
+  'GRANTED',
+];
+
+test('a lock outside a transaction is reported, whether its holder is idle or dumps table after table', () => {
+  const behind = (head, held = 'SHARED_READ_ONLY', waiter = WAITS) =>
+    commands({ sessions: [row(1, head), row(2, waiter)], metadataLocks: [tableLock(held)] });
+  const kill = 'radondb kill-session shop shop-0 1 --user app';
+  assert.deepEqual(behind({ seconds: 9 }), [`${kill} --idle 9s`]);
+  assert.deepEqual(behind({ seconds: 5, age: 4 }), [`${kill} --older-than 4s`]);
+  for (const held of ['SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE'])
+    assert.deepEqual(behind({ command: 'Query', age: 0 }, held), [kill]);
+  assert.deepEqual(behind({}, 'SHARED_READ_ONLY', { ...WAITS, seconds: 1 }), []);
+  // A long ALTER TABLE ends with a brief wait for ordinary transactions.
+  const alter = ['2', '1', 'TABLE', 'shop', 't', 'EXCLUSIVE', 'SHARED_WRITE', 'GRANTED'];
+  assert.deepEqual(
+    found({ sessions: [row(1, { age: 0 }), row(2, WAITS)], metadataLocks: [alter] }),
+    [],
+  );
+});
+
+test('the argument of GET_LOCK is not shown', () => {
+  const [finding] = found({
+    sessions: [row(1, { age: 9 }), row(2, { ...WAITS, state: 'User lock' }), row(3, WAITS)],
+    metadataLocks: [tableLock('EXCLUSIVE', 'USER LEVEL LOCK', 'secret')],
+    rowLocks: [pair(3, 2)],
+  });
+  assert.match(finding.message, /^A user-level lock blocks 1 session/);
+});
+
+test('an account at its own limit is named, even if another has more sessions', () => {
+  const facts = (count: number, user = 'job') => ({
+    sessions: [...many(40, {}), ...many(count, { user, seconds: 20, isProxied: 1 }, 200)],
+    limits: [[user, '25']],
+  });
+  const [finding, ...others] = found(facts(25));
+  assert.deepEqual(
+    [finding.effect, finding.commands, others],
+    [
+      'refuses new connections of job',
+      ['radondb kill-session shop shop-0 --user job --idle 10s'],
+      [],
+    ],
+  );
+  assert.deepEqual(found(facts(24)), []);
+  assert.doesNotMatch(JSON.stringify(found(facts(25, '\u001b[2J'))), /(?<!\\)\\u001b/);
 });

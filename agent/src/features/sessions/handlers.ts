@@ -1,6 +1,6 @@
 /** Lists and closes sessions over the admin interface, which also works at `max_connections`. */
 import { endSessions, isKillableSql, readPolicies } from '@radondb/mysql/accounts';
-import { INNODB_TRANSACTIONS, readActivity } from '@radondb/mysql/activity';
+import { ACCOUNT_LIMITS, INNODB_TRANSACTIONS, readActivity } from '@radondb/mysql/activity';
 import { MysqlStatementError } from '@radondb/mysql/client';
 import { Turn } from '@radondb/runtime';
 import type { Needs } from '../../ha/member/context.ts';
@@ -36,7 +36,8 @@ export function sessionHandlers({
           (await rows(sql)).map((row) => texts(Object.values(row)));
         const activity = await readActivity(query);
         const people = policies.flatMap(({ user, person }) => (person ? [[user, person]] : []));
-        return { ...activity, people, transactions: await query(INNODB_TRANSACTIONS) };
+        const transactions = await query(INNODB_TRANSACTIONS);
+        return { ...activity, people, transactions, limits: await query(ACCOUNT_LIMITS) };
       }),
     killSession: ({ id, by }, { signal }) =>
       running().write(

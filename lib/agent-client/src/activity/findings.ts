@@ -29,6 +29,7 @@ export interface MemberFacts {
   readonly sample: Sample;
   /** See `ActivityRows`. Without them, the agent is of 0.6.0. */
   readonly transactions: readonly string[][] | undefined;
+  readonly limits?: readonly string[][] | undefined;
   readonly periods: readonly Period[];
   /** Only if the member is short of disk space. */
   readonly report?: MemberReport;
@@ -49,6 +50,8 @@ type Draft = Omit<ClientFinding, 'member'>;
 export const CROWDED = 0.8;
 /** Both the age of a lock's holder and the sum of the waits must reach this. */
 const BLOCKED_SECONDS = 5;
+/** LOCK TABLES and FLUSH TABLES WITH READ LOCK keep these across statements and transactions. */
+const EXPLICIT = /^SHARED(?:_READ_ONLY|_NO_READ_WRITE)?$/;
 /** The alert RadonDBLongTransaction fires at this age. */
 const OLD_SECONDS = 1_800;
 /** The history list lengths at which a transaction of one minute is reported. */
@@ -92,10 +95,13 @@ function lockChains({ sample: { locks: pairs, sessions }, transactions }: Subjec
   const recordOf = new Map(transactions?.map(([id, record]) => [Number(id), record]));
   const behind = Map.groupBy(pairs, (it) => it.holderThread);
   const waiting = new Set(pairs.map((it) => it.waiterThread));
-  const chains = [...behind].flatMap(([holder, [first]]) => {
+  const chains = [...behind].flatMap(([holder, own]) => {
     const head = sessions.get(holder);
-    if (waiting.has(holder) || (head && (recordOf.get(head.id) || ageOf(head) < BLOCKED_SECONDS)))
-      return [];
+    const isOld = own.some(({ held = '', waiterThread }) => {
+      const waited = EXPLICIT.test(held) ? (sessions.get(waiterThread)?.seconds ?? 0) : 0;
+      return !head || Math.max(ageOf(head), head.seconds, waited) >= BLOCKED_SECONDS;
+    });
+    if (waiting.has(holder) || !isOld || (head && recordOf.get(head.id))) return [];
     const queue = new Set([holder]);
     for (const thread of queue)
       for (const it of behind.get(thread) ?? []) queue.add(it.waiterThread);
@@ -110,7 +116,10 @@ function lockChains({ sample: { locks: pairs, sessions }, transactions }: Subjec
       .filter((it) => it !== head && it.state !== 'User lock')
       .filter((it) => it.isClient || (it.isApplier && head?.isApplier !== true));
     const isLong = waiters.reduce((sum, it) => sum + it.seconds, 0) >= BLOCKED_SECONDS;
-    return isLong ? [{ head, waiters, lock: `${first?.kind} lock on ${first?.object}` }] : [];
+    // The name of a user-level lock is a literal value.
+    const first = own.find((it) => sessions.get(it.waiterThread)?.state !== 'User lock');
+    const lock = first ? `${first.kind} lock on ${first.object}` : 'user-level lock';
+    return isLong ? [{ head, waiters, lock }] : [];
   });
   const age = ({ head }: Chain): number => (head ? ageOf(head) : 0);
   const told = new Set<Thread>();
@@ -150,26 +159,39 @@ function describe(it: Thread): string {
   return `session ${it.id} of ${it.person ?? it.user} from ${hostOf(it)}, ${age}${state} statement: ${shortened(it)}`;
 }
 
-function ending(it: Subject, { id, isClient, state }: Thread): Pick<Draft, 'advice' | 'commands'> {
+function ending(it: Subject, session: Thread): Pick<Draft, 'advice' | 'commands'> {
+  const { id, user, isClient, state, seconds } = session;
   if (!isClient || /handler commit|semi-sync/.test(state))
     return {
       advice:
         'Closing cannot end a commit, or the work of the operator or of replication. Watch it:',
       commands: [it.command(`top ${it.name} ${it.member}`)],
     };
-  const rows = Number(it.transactions?.find(([session]) => Number(session) === id)?.[3]);
+  const rows = Number(it.transactions?.find(([owner]) => Number(owner) === id)?.[3]);
+  const outcome =
+    session.transactionSeconds === null ? 'releases its locks' : 'rolls back its transaction';
+  // If the command is pasted late, the ID can belong to another transaction or session.
+  const account = printable(user) === user ? ` --user ${quote(user)}` : '';
+  const idle = seconds >= BLOCKED_SECONDS ? ` --idle ${seconds}s` : '';
+  const isAged = ageOf(session) >= (session.command === 'Sleep' ? 1 : BLOCKED_SECONDS);
+  const age = isAged ? ` --older-than ${ageOf(session)}s` : idle;
   return {
-    advice: `Close the session, which rolls back its transaction${rows > 1 ? ` (${rows} changed rows)` : ''}:`,
-    commands: [it.command(`kill-session ${it.name} ${it.member} ${id}`)],
+    advice: `Close the session, which ${outcome}${rows > 1 ? ` (${rows} changed rows)` : ''}:`,
+    commands: [it.command(`kill-session ${it.name} ${it.member} ${id}${account}${age}`)],
   };
 }
 
 /** @param isExplained another finding says why sessions pile up */
 function connections(it: Subject, clients: readonly Thread[], isExplained: boolean): Draft[] {
   const { connections: open, maxConnections: max } = it.sample;
-  const groups = groupSessions(clients, (session) => `${session.user} from ${hostOf(session)}`);
-  const [[user, own] = ['', []]] = groupSessions(clients, (session) => session.user);
-  if (open < CROWDED * max || own.length === 0) return [];
+  const limits = new Map(it.limits?.map(([user, limit]) => [user, Number(limit)]));
+  const accounts = groupSessions(clients, (session) => session.user);
+  const full = accounts.find(
+    ([user, all]) => open < max && all.length >= (limits.get(user) ?? max),
+  );
+  const [user, own] = full ?? accounts[0] ?? ['', []];
+  if ((open < CROWDED * max && !full) || own.length === 0) return [];
+  const groups = groupSessions(full ? own : clients, (one) => `${one.user} from ${hostOf(one)}`);
   const isMost = (some: readonly Thread[]): boolean => 2 * some.length > own.length;
   const idle = (all: readonly Thread[], least = 0): readonly Thread[] =>
     all.filter(({ command, seconds }) => command === 'Sleep' && seconds >= least);
@@ -183,7 +205,12 @@ function connections(it: Subject, clients: readonly Thread[], isExplained: boole
   ]);
   const kill = `kill-session ${it.name} ${it.member} --user ${quote(user)}${from} ${selectors[0]}`;
   const canKill = selectors.length > 0 && it.transactions !== undefined && printable(user) === user;
-  const lasting = `Shrink the connection pools of ${printable(user)}, or raise max_connections.`;
+  const setting = full ? 'its MAX_USER_CONNECTIONS' : 'max_connections';
+  const lasting = `Shrink the connection pools of ${printable(user)}, or raise ${setting}.`;
+  const used = full
+    ? `All ${limits.get(user)} of the account's`
+    : `${Math.min(open, max)} of ${max}`;
+  const refusal = `refuses new connections${full ? ` of ${printable(user)}` : ''}`;
   const old =
     it.transactions === undefined ? ` Many sessions can be closed at once ${RESTART}.` : '';
   const list = groups
@@ -198,9 +225,10 @@ function connections(it: Subject, clients: readonly Thread[], isExplained: boole
   return [
     {
       kind: 'connections',
+      // A pool can be exactly as large as the limit of its account, so that is only a warning.
       level: open >= max ? 'problem' : 'warning',
-      effect: open >= max ? 'refuses new connections' : 'is near its connection limit',
-      message: `${Math.min(open, max)} of ${max} connections are in use on ${it.member}: ${list.join('; ')}.`,
+      effect: full || open >= max ? refusal : 'is near its connection limit',
+      message: `${used} connections are in use on ${it.member}: ${list.join('; ')}.`,
       ...(isExplained && !isMost(idle(own))
         ? {
             advice: 'They pile up behind the other finding on this member, so end that first.',
@@ -266,9 +294,10 @@ function dominantStatement(it: Subject, clients: readonly Thread[]): Draft[] {
 
 function oldTransaction(it: Subject, clients: readonly Thread[]): Draft[] {
   const unpurged = Number(it.transactions?.[0]?.[4] ?? 0);
+  const rows = new Map(it.transactions?.map((row) => [Number(row[0]), row]));
   const [oldest] = clients
     .filter(({ id, command, seconds, transactionSeconds: age }) => {
-      const row = it.transactions?.find(([session]) => Number(session) === id);
+      const row = rows.get(id);
       if (age === null || age < 60 || (it.transactions && !row)) return false;
       const limit = command === 'Sleep' && seconds >= 60 ? UNPURGED.idle : UNPURGED.active;
       return age >= OLD_SECONDS || (row?.[2] === '1' && unpurged >= limit);

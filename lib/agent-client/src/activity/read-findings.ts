@@ -72,6 +72,7 @@ async function factsOf(
     member,
     sample: sampleOf(read),
     transactions: read.transactions,
+    limits: read.limits,
     periods: entries.filter(isPeriod),
   };
   // The cluster's conditions can be some seconds behind.

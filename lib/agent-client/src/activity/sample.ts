@@ -40,6 +40,8 @@ export interface Lock {
   readonly object: string;
   readonly waiterThread: string;
   readonly holderThread: string;
+  /** The holder's type of metadata lock. */
+  readonly held?: string;
 }
 
 export interface Digest {
@@ -150,7 +152,7 @@ function rowLocks(rows: readonly string[][]): readonly Lock[] {
 
 /** A session waits for a queued request, such as an ALTER TABLE, if no granted lock blocks it. */
 export function metadataLocks(rows: readonly string[][]): readonly Lock[] {
-  const conflicts = rows.map(lockPairOf).filter(({ wanted, held }) => isConflict(wanted, held));
+  const conflicts = rows.map(lockPairOf).filter((it) => isConflict(it.wanted, it.lock.held ?? ''));
   const blocked = new Set(conflicts.filter((it) => it.isGranted).map((it) => it.lock.waiterThread));
   return conflicts
     .filter(({ lock, isGranted }) => isGranted || !blocked.has(lock.waiterThread))
@@ -161,7 +163,6 @@ export function metadataLocks(rows: readonly string[][]): readonly Lock[] {
 interface LockPair {
   readonly lock: Lock;
   readonly wanted: string;
-  readonly held: string;
   readonly isGranted: boolean;
 }
 
@@ -169,6 +170,6 @@ function lockPairOf(row: readonly string[]): LockPair {
   const [waiterThread = '', holderThread = '', type = '', schema, name, ...modes] = row;
   const [wanted = '', held = '', status] = modes;
   const object = [schema, name].filter(Boolean).join('.') || type.toLowerCase();
-  const lock: Lock = { kind: 'metadata', object, waiterThread, holderThread };
-  return { lock, wanted, held, isGranted: status === 'GRANTED' };
+  const lock: Lock = { kind: 'metadata', object, waiterThread, holderThread, held };
+  return { lock, wanted, isGranted: status === 'GRANTED' };
 }

@@ -22,6 +22,8 @@ const activityRows = Type.Object({
    * its changed rows, and the server's history list length. An agent of 0.6.0 omits them.
    */
   transactions: Type.Optional(rows),
+  /** User names and their connection limits. An agent of 0.6.0 omits them. */
+  limits: Type.Optional(rows),
 });
 const id = Type.Integer({ minimum: 1, maximum: 2 ** 32 });
 /** The Kubernetes identity that the caller states, for the log. */

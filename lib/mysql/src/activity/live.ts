@@ -68,6 +68,11 @@ export const INNODB_TRANSACTIONS = `SELECT trx_mysql_thread_id, SUBSTRING_INDEX(
     (SELECT COUNT FROM information_schema.INNODB_METRICS WHERE NAME = 'trx_rseg_history_len') AS unpurged
   FROM information_schema.INNODB_TRX`;
 
+/** Sessions do not show which host entry of a user name they have matched, so the limits are added. */
+export const ACCOUNT_LIMITS = `SELECT User, SUM(allowed) FROM (SELECT User,
+    IF(max_user_connections > 0, max_user_connections, @@GLOBAL.max_user_connections) AS allowed FROM mysql.user) u
+  GROUP BY User HAVING MIN(allowed) > 0`;
+
 export async function readActivity(query: Query): Promise<ActivityRows> {
   return {
     rowLocks: await query(ROW_LOCKS),

@@ -1,5 +1,5 @@
 /**
- * Five incidents on one cluster with the production settings, each ended by the command that `status`
+ * Incidents on one cluster with the production settings, each ended by the command that `status`
  * prints. The file runs itself again in a mount namespace, in which the disk is a private tmpfs.
  */
 import assert from 'node:assert/strict';
@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
+import { adminOf } from '../../../support/cluster/agent-login.ts';
 import { connectMysql } from '../../../support/cluster/profile.ts';
 import { DemoCluster } from '../../../support/cluster/radondb-command.ts';
 import { DISCONNECTED } from '../../../support/mysql/disconnected.ts';
@@ -21,7 +22,9 @@ if (process.env[INSIDE] === undefined) {
   const canMount = spawnSync('unshare', ['--mount', 'script', '--version']).status === 0;
   it('incidents', { skip: !canMount && 'it needs root, unshare and script' }, async () => {
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-    const args = ['--mount', process.execPath, SOURCE, import.meta.filename];
+    // RADONDB_TEST_CASES selects cases by their titles.
+    const only = `--test-name-pattern=${env['RADONDB_TEST_CASES'] ?? '.'}`;
+    const args = ['--mount', process.execPath, SOURCE, only, import.meta.filename];
     const child = spawn('unshare', args, {
       env: { ...env, [INSIDE]: '1' },
       stdio: ['ignore', 2, 2],
@@ -70,17 +73,21 @@ function incidents(): void {
     return { text, ms: Math.round(performance.now() - answeredMs) };
   }
 
+  async function apply(more = {}) {
+    const file = join(demo.folder, 'cluster.yaml');
+    const head = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
+    // There is room for 500 clients beside the operator's own sessions.
+    const spec = { replicas: 3, mysql: { config: { max_connections: 530 } }, ...more };
+    writeFileSync(file, JSON.stringify({ ...head, spec }));
+    await demo.ok('up', '--detach', '-f', file, '--timeout', '200s');
+  }
+
   before(async () => {
     mkdirSync(demo.data);
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=20g', 'tmpfs', demo.data]);
     const launcher = `#!/bin/sh\nexec '${process.execPath}' ${SOURCE} '${demo.main}' "$@"\n`;
     writeFileSync(join(demo.folder, 'radondb'), launcher, { mode: 0o755 });
-    const file = join(demo.folder, 'cluster.yaml');
-    const head = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
-    // There is room for 500 clients beside the operator's own sessions.
-    const spec = { replicas: 3, mysql: { config: { max_connections: 530 } } };
-    writeFileSync(file, JSON.stringify({ ...head, spec }));
-    await demo.ok('up', '--detach', '-f', file, '--timeout', '200s');
+    await apply();
     [login, { primary }] = [await demo.login(), await demo.status()];
     await connect(
       'CREATE TABLE orders (id INT PRIMARY KEY, total INT, note VARCHAR(40))',
@@ -262,6 +269,66 @@ function incidents(): void {
     assert.match(
       await demo.read('logs', 'demo', '--member', primary),
       /closing sessions on request by="\S+ on /,
+    );
+  });
+
+  it('names an export that holds LOCK TABLES, idle or busy', async (t) => {
+    for (const isBusy of [false, true]) {
+      const holder = await connect('LOCK TABLES orders READ');
+      const dump = async () => {
+        while (isBusy) await holder.query('SELECT SLEEP(0.2) FROM orders WHERE id = 1');
+      };
+      const dumped = dump().catch(() => {});
+      const writes = times(3, () => connect('UPDATE orders SET total = 0 WHERE id = 7'));
+      await paste(commandsIn(await shown(t, /^demo {2}has 3 sessions blocked by a lock/))[0]);
+      await Promise.all([writes, dumped]);
+    }
+  });
+
+  it('spares the next transaction of a session when the command is pasted late', async (t) => {
+    const holder = await connect('BEGIN', 'UPDATE orders SET total = 1 WHERE id = 7');
+    const writes = times(2, () => connect('UPDATE orders SET total = 2 WHERE id = 7'));
+    const [line] = commandsIn(await shown(t, /has 2 sessions blocked by a lock/));
+    await holder.query('COMMIT');
+    await writes;
+    const late = await demo.inProcess(...line.trim().split(' ').slice(1, -2));
+    assert.deepEqual([late.code, /no longer matches/.test(late.err)], [1, true], late.err);
+    await holder.query('BEGIN');
+    await holder.query('UPDATE orders SET total = 3 WHERE id = 7');
+    const next = times(2, () => connect('UPDATE orders SET total = 4 WHERE id = 7'));
+    await paste(commandsIn(await shown(t, /has 2 sessions blocked.* --older-than /s))[0]);
+    await next;
+  });
+
+  it('names an account at its own limit', async (t) => {
+    const admin = await adminOf(demo, primary, (await demo.member(primary)).local.mysqlAddress);
+    t.after(() =>
+      admin.query('ALTER USER app WITH MAX_USER_CONNECTIONS 0').then(() => admin.end()),
+    );
+    await admin.query('ALTER USER app WITH MAX_USER_CONNECTIONS 5');
+    await demo.eventually('no clients', async () => {
+      const [open] = await admin.query(
+        "SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_USER = 'app'",
+      );
+      return open.length === 0;
+    });
+    await times(4, () => connect());
+    await isWell();
+    await connect();
+    await assert.rejects(connect(), { errno: 1226 });
+    const text = await shown(t, /, but demo-\d refuses new connections of app.*--idle/s);
+    assert.match((await demo.inProcess('doctor', 'demo')).out, /^! .*All 5 of the account's/m);
+    assert.match((await demo.inProcess('doctor', 'other')).err, /other/);
+    await paste(commandsIn(text)[0]);
+    await connect('DO 1');
+  });
+
+  it('names spec.readOnly, and how to end it', async (t) => {
+    await apply({ readOnly: true });
+    await shown(t, /spec\.readOnly is false\.\n.*radondb up --detach --data \S+ -f MANIFEST/);
+    await apply({ readOnly: false });
+    await demo.eventually('a write', () =>
+      connect('DELETE FROM orders WHERE id = 3').catch(() => false),
     );
   });
 
