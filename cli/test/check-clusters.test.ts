@@ -12,10 +12,15 @@ it('doctor warns of tables without a primary key in a cluster that is Ready', as
       message: 'shop.tag',
     },
   ];
-  const cluster = { metadata: { name: 'demo' }, status: { conditions, readyMembers: '3/3' } };
-  const findings = await checkClusters({ command: 'radondb', namespace: 'default', place: '' }, [
-    cluster,
-  ]);
+  const cluster = {
+    metadata: { name: 'demo' },
+    spec: {},
+    status: { conditions, readyMembers: '3/3' },
+  };
+  const schedule = { metadata: { namespace: 'default' }, spec: { clusterRef: { name: 'demo' } } };
+  const client = { list: async () => ({ items: [schedule] }) };
+  const access = { command: 'radondb', namespace: 'default', place: ' --context test', client };
+  const findings = await checkClusters(access, [cluster]);
   assert.deepEqual(
     findings.map(({ level }) => level),
     ['warning'],
