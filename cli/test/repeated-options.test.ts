@@ -22,6 +22,7 @@ const SAMPLES = [
   ['json', 'env'],
   ['8.4', '9.7'],
   ['insert', 'delete'],
+  ['1'.repeat(16), '2'.repeat(16)],
 ];
 
 function commandAt(path: readonly number[]): Command {
