@@ -54,7 +54,8 @@ test('an ordinary day', { skip }, async (t) => {
       await day.replicated();
       const { harm, alerts } = await witness.news();
       if (alerts.length > 0) step.diagnostic(alerts.join(', '));
-      assert.deepEqual([...harm, ...found, ...(writer?.errors ?? [])], [], failure?.stack);
+      const problems = [...harm, ...found, ...(writer?.errors ?? [])];
+      assert.deepEqual(problems, [], [...problems, failure?.stack].join('\n'));
       assert.ifError(failure);
     });
 
