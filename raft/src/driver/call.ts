@@ -18,8 +18,9 @@ export interface CallErrors {
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export class Call<T> {
-  readonly #outcome = Promise.withResolvers<T>();
-  readonly promise: Promise<T> = this.#outcome.promise;
+  readonly promise: Promise<T>;
+  #resolve: (value: T) => void = () => undefined;
+  #reject: (error: Error) => void = () => undefined;
   #settled = false;
   readonly #cleanUp: (() => void)[] = [];
 
@@ -28,6 +29,10 @@ export class Call<T> {
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
     errors: CallErrors,
   ) {
+    this.promise = new Promise<T>((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
     const timeoutMs = Math.min(options.timeoutMs, LONGEST_TIMER_MS);
     this.#cleanUp.push(clock.after(timeoutMs, () => this.reject(errors.timedOut())));
     const { signal } = options;
@@ -56,10 +61,10 @@ export class Call<T> {
   }
 
   resolve(value: T): void {
-    if (this.#finish()) this.#outcome.resolve(value);
+    if (this.#finish()) this.#resolve(value);
   }
 
   reject(error: Error): void {
-    if (this.#finish()) this.#outcome.reject(error);
+    if (this.#finish()) this.#reject(error);
   }
 }

@@ -4,7 +4,6 @@
  * would not work, because PIDs are reused and differ between containers.
  */
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { link, open, rename, rm } from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
@@ -17,11 +16,16 @@ export interface DirectoryLock {
   release(): Promise<void>;
 }
 
-async function listen(at: string): Promise<net.Server> {
-  const server = net.createServer((socket) => socket.destroy());
-  await once(server.listen(at), 'listening');
-  // The lock must not keep the process alive.
-  return server.unref().on('error', () => {});
+function listen(at: string): Promise<net.Server> {
+  return new Promise((resolve, reject) => {
+    const server = net.createServer((socket) => socket.destroy());
+    server.once('error', reject);
+    server.listen(at, () => {
+      // The lock must not keep the process alive.
+      server.unref();
+      resolve(server);
+    });
+  });
 }
 
 function isListening(at: string): Promise<boolean> {

@@ -1,7 +1,6 @@
-const SIZE = 512;
-
 /** The last durations of an operation, for percentiles. */
 export class LatencyWindow {
+  readonly #size: number;
   #samples: number[] = [];
   /**
    * The sorted samples, or null if outdated. Cached, because status reads can far outnumber writes.
@@ -10,9 +9,13 @@ export class LatencyWindow {
   #next = 0;
   count = 0;
 
+  constructor(size = 512) {
+    this.#size = size;
+  }
+
   add(ms: number): void {
     this.#samples[this.#next] = ms;
-    this.#next = (this.#next + 1) % SIZE;
+    this.#next = (this.#next + 1) % this.#size;
     this.#sorted = null;
     this.count += 1;
   }

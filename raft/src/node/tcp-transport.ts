@@ -3,7 +3,6 @@
  * connections. When a process dies, its connections close and its peers notice immediately.
  */
 import type { Buffer } from 'node:buffer';
-import { once } from 'node:events';
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
 import tls from 'node:tls';
@@ -147,7 +146,13 @@ export class TcpTransport implements Transport {
     checkType('options', options, OPTIONS);
     const transport = new TcpTransport(options);
     const server = transport.#server;
-    await once(server.listen({ host: options.host, port: options.port }), 'listening');
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', reject);
+      server.listen({ host: options.host, port: options.port }, () => {
+        server.off('error', reject);
+        resolve();
+      });
+    });
     // Accepting can fail, for example without free file descriptors. The peer then retries.
     server.on('error', () => undefined);
     return transport;

@@ -134,7 +134,13 @@ export function checkLinearizability<State, Input, Output>(
   model: Model<State, Input, Output>,
   options: { readonly maxSteps?: number } = {},
 ): Verdict {
-  const parts = Map.groupBy(history, ({ input }) => model.part?.(input) ?? '');
+  const parts = new Map<string, Operation<Input, Output>[]>();
+  for (const operation of history) {
+    const part = model.part?.(operation.input) ?? '';
+    const list = parts.get(part);
+    if (list === undefined) parts.set(part, [operation]);
+    else list.push(operation);
+  }
   const budget = { steps: options.maxSteps ?? 1_000_000 };
   let verdict: Verdict = 'linearizable';
   for (const operations of parts.values()) {

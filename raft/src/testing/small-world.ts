@@ -136,7 +136,9 @@ export class SmallWorld {
       storage.append(entries);
       for (const one of messages) {
         const link = `${one.from}>${one.to}`;
-        this.#links.getOrInsert(link, []).push(one);
+        const waiting = this.#links.get(link);
+        if (waiting === undefined) this.#links.set(link, [one]);
+        else waiting.push(one);
       }
       raw.advance();
     }
