@@ -81,6 +81,10 @@ export class ControlPlaneProcess {
     }
   }
 
+  get pid(): number | null {
+    return this.#child?.pid ?? null;
+  }
+
   async stop(): Promise<void> {
     this.#stopping = true;
     const child = this.#child;
