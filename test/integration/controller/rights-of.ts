@@ -1,4 +1,5 @@
 /** Somebody who may do exactly what a command needs, and nothing else: a service account with the roles of `cli/src/kube/rights.ts`. */
+import { readFile, writeFile } from 'node:fs/promises';
 import { RIGHTS, type Right } from '../../../cli/src/kube/rights.ts';
 import type { ControlPlane } from '../../support/kube/control-plane.ts';
 import { apiCall } from './api-call.ts';
@@ -37,7 +38,10 @@ export async function makePerson(person: Person): Promise<string> {
   const { status } = await apiCall(plane, 'POST', path, {
     ...{ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} },
   });
-  return await plane.kubeconfigFor({ token: status.token });
+  const file = await plane.kubeconfigFor({ token: status.token });
+  // The commands take a context named radondb on loopback for that of a local cluster.
+  await writeFile(file, (await readFile(file, 'utf8')).replaceAll(/: radondb$/gm, ': work'));
+  return file;
 }
 
 async function bind(

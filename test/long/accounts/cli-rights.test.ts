@@ -142,7 +142,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     const log = { info: () => {}, warn: () => {} };
     const manager = new UndoManager({ ...server.member, ...server.sandbox, log }, () => {});
     nodes.undo = (request) => manager.ask(request, NEVER);
-    assert.equal((await radondb(args, 'status')).code, 8);
+    assert.equal((await radondb(args, 'least')).code, 8);
     assert.match((await ok(args)).stdout, /Reverted 1 row change in 1 table/);
     assert.match((await ok(args, 'restore')).stdout, /already undone/);
     assert.equal(await server.sql.value('TABLE t'), '7');
