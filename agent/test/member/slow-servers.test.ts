@@ -251,6 +251,8 @@ suite('a complete copy', () => {
     await pass(5_000);
     assert.deepEqual([C.server.calls('stop'), C.server.calls('kill')], [1, 0]);
     C.context.repair.useOldData();
+    await pass(50_000, () => C.server.state === 'up');
+    assert.equal(C.server.state, 'up');
     await pass(5_000);
     C.server.make('scan', takes(MINUTE));
     await pass(2 * MINUTE, () => C.server.state === 'down');
