@@ -4,9 +4,6 @@ import { fileURLToPath } from 'node:url';
 import { customResourceDefinition, KINDS, renderApiReference } from '@radondb/api/crd';
 import { renderArgoConfigMap } from './generated/argocd-config-map.ts';
 import type { Generator } from './generated/generator.ts';
-import { renderPlot } from './generated/ha-plot.ts';
-import { renderResults } from './generated/ha-results.ts';
-import { readRuns } from './generated/ha-run.ts';
 import {
   renderChart,
   renderClusterChart,
@@ -96,18 +93,6 @@ const argo: Generator = {
     (await renderArgoConfigMap(join(ROOT, 'manifests/argocd/resource_customizations'))),
 };
 
-const HA = 'bench/results/ha';
-const runs = await readRuns(join(ROOT, HA));
-
-/** Of every chaos run that was recorded. */
-const measurements: readonly Generator[] = [
-  { output: `${HA}/results.md`, produce: () => Promise.resolve(renderResults(runs)) },
-  ...runs.map((run) => ({
-    output: `${HA}/${run.name}.svg`,
-    produce: () => Promise.resolve(renderPlot(run)),
-  })),
-];
-
 /** Everything that is generated in this repository, sorted by output. */
 export const GENERATORS: readonly Generator[] = [
   { output: 'Dockerfile', produce: async () => renderDockerfile(version, devDependencies.node) },
@@ -117,7 +102,6 @@ export const GENERATORS: readonly Generator[] = [
   },
   { output: 'docs/reference/api.md', produce: async () => renderApiReference(KINDS) },
   { output: 'docs/reference/settings.md', produce: async () => renderSettingsReference() },
-  ...measurements,
   argo,
   ...definitions,
   ...regions,
