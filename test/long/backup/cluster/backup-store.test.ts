@@ -86,7 +86,13 @@ describe('commands on a store', { skip: 'reason' in found ? found.reason : witho
   it('lists both stores once nothing runs', async (t) => {
     const { status } = await api((client, call) => client.get(MYSQL_CLUSTERS, DEMO, call));
     const { clusterId } = status;
+    const endOf = (it) => new Date(it.recoverable?.at(-1)?.to ?? 0);
+    const writtenAt = new Date();
+    await demo.sql('CREATE TABLE last_write (id INT KEY)');
+    await demo.until('a later recoverable time', (it) => endOf(it) >= writtenAt);
     await demo.ok('down');
+    const lastKnown = JSON.parse((await demo.run('status', 'demo', '-o', 'json')).out);
+    assert.ok(endOf(lastKnown.status) >= writtenAt, JSON.stringify(lastKnown.status.recoverable));
     const text = await demo.ok('backup', 'list', '--store', join(demo.data, 'backups'));
     t.diagnostic(text);
     assert.ok(text.startsWith(`default/demo, timeline ${clusterId}\n`), text);
