@@ -89,7 +89,8 @@ describe('commands on a store', { skip: 'reason' in found ? found.reason : witho
     const endOf = (it) => new Date(it.recoverable?.at(-1)?.to ?? 0);
     const writtenAt = new Date();
     await demo.sql('CREATE TABLE last_write (id INT KEY)');
-    await demo.until('a later recoverable time', (it) => endOf(it) >= writtenAt);
+    const isRecoverable = async () => endOf(await demo.status()) >= writtenAt;
+    await demo.eventually('a later recoverable time', isRecoverable, 150_000);
     await demo.ok('down');
     const lastKnown = JSON.parse((await demo.run('status', 'demo', '-o', 'json')).out);
     assert.ok(endOf(lastKnown.status) >= writtenAt, JSON.stringify(lastKnown.status.recoverable));
