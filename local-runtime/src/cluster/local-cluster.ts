@@ -267,12 +267,13 @@ export class LocalCluster {
     this.#options.onChange();
   }
 
-  /** Saves the status if the epoch, the primary, a member's state or a condition has changed. */
+  /** Saves the status if the epoch, the primary, a member's state, a condition or a recoverable period has changed. */
   #saveStatus(): void {
     const { status } = this.#live;
     const members = status?.members?.map(({ name, role, state }) => [name, role, state]);
     const conditions = status?.conditions?.map(({ type, status: value }) => [type, value]);
-    const key = JSON.stringify([status?.epoch, status?.primary, members, conditions]);
+    const { epoch, primary, recoverable } = status ?? {};
+    const key = JSON.stringify([epoch, primary, members, conditions, recoverable]);
     if (key === this.#savedSummary) return;
     this.#savedSummary = key;
     const cluster = this.#live;
