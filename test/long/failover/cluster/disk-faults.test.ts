@@ -139,6 +139,10 @@ test('the only member keeps its sessions through stalls of a minute', { skip }, 
       assert.equal(reason, 'PrimaryStalled');
       await session.query('COMMIT');
       await writer.writes(100);
+      // Two stalls with no liveness check between them count as one, which lasts too long.
+      await demo.eventually('the agent notices the recovery', async () =>
+        (await demo.status()).conditions.some((it) => it.reason === 'PrimaryOpen'),
+      );
     }
   } finally {
     session.destroy();
