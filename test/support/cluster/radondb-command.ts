@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type MysqlCluster, parseGtidSet } from '@radondb/api';
+import { containsGtids, type GtidSet, type MysqlCluster, parseGtidSet } from '@radondb/api';
 import { runCli } from '../../../cli/test/run-cli.ts';
 import { keepLogs } from '../../chaos/save-logs.ts';
 import { CleanUpGuard } from '../machine/clean-up-guard.ts';
@@ -122,16 +122,25 @@ export class DemoCluster {
     ).trim();
   }
 
-  /** Until all members are there and have executed the same. */
+  /**
+   * Waits until all members are ready and have executed the same transactions. They report at
+   * different moments, so beside a writer it is enough that each has passed an earlier state of all.
+   */
   async whole(deadlineMs = 120_000): Promise<void> {
+    let earlier: GtidSet[] | undefined;
     await this.eventually(
       'all members, equal',
       async () => {
-        const { readyMembers, replicas, members } = await this.status();
-        const sets = new Set(
-          (members ?? []).map((m) => String(parseGtidSet(m.gtidExecuted ?? ''))),
-        );
-        return readyMembers === `${replicas}/${replicas}` && sets.size === 1;
+        const { readyMembers, replicas, members = [] } = await this.status();
+        if (readyMembers !== `${replicas}/${replicas}`) {
+          earlier = undefined;
+          return false;
+        }
+        const sets = members.map((m) => parseGtidSet(m.gtidExecuted ?? ''));
+        earlier ??= sets;
+        const hasPassed = (now) =>
+          earlier.every((it) => containsGtids(now, it) && !containsGtids(it, now));
+        return new Set(sets.map(String)).size === 1 || sets.every(hasPassed);
       },
       deadlineMs,
     );

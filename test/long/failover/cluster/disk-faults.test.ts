@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { containsGtids, MEMBER_PORTS, parseGtidSet } from '@radondb/api';
+import { MEMBER_PORTS } from '@radondb/api';
 import { timeoutSignal } from '@radondb/runtime';
 import { writeManifest } from '../../../chaos/manifest.ts';
 import { connectMysql } from '../../../support/cluster/profile.ts';
@@ -77,17 +77,6 @@ async function aClusterOnVolumes(t, profile, replicas = NAMES.length) {
 
 test('writes continue when a volume hangs, with the production settings', { skip }, async (t) => {
   const { demo, volumes, login } = await aClusterOnVolumes(t, { settings: 'production' });
-  // The members report at different moments, so their GTID sets differ while the writer runs.
-  const caughtUp = async () => {
-    const executed = (await demo.sql('SELECT @@gtid_executed')).replaceAll('\\n', '');
-    const hasAll = (it) =>
-      containsGtids(parseGtidSet(it.gtidExecuted ?? ''), parseGtidSet(executed));
-    const isCaughtUp = async () => {
-      const { readyMembers, members } = await demo.status();
-      return readyMembers === '3/3' && members.every(hasAll);
-    };
-    await demo.eventually('all members have caught up', isCaughtUp, WITHIN_MS);
-  };
   await demo.whole();
   const writer = await steadyWriter(login);
   try {
@@ -106,7 +95,7 @@ test('writes continue when a volume hangs, with the production settings', { skip
       await writer.writes(100);
       t.diagnostic(`a hung ${role} paused writes for ${writer.measure().longestStallMs} ms`);
       volumes[name].thaw();
-      await caughtUp();
+      await demo.whole();
     }
   } finally {
     for (const volume of Object.values(volumes)) volume.thaw();
