@@ -78,12 +78,14 @@ export async function scanLogFile(
  */
 export async function readPreviousGtids(file: string): Promise<GtidSet | null> {
   let previous: GtidSet | null = null;
-  await readEvents(file, (event) => {
+  const visit = (event: BinlogEvent): boolean => {
     if (event.type === EVENT_TYPE.FORMAT_DESCRIPTION) return true;
     if (event.type === EVENT_TYPE.PREVIOUS_GTIDS)
       previous = decode(file, event, () => decodePreviousGtids(event.body));
     return false;
-  });
+  };
+  // Callers read many headers in a row, and each buffer stays until the next garbage collection.
+  await readEvents(file, visit, 4_096);
   return previous;
 }
 

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
-import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { formatGtidSet } from '@radondb/api/gtid';
 import { BINLOG_INDEX, BinlogFiles } from '../../src/binlog/index.ts';
+import { LogBuilder, UUID } from './log-builder.ts';
 
 test('the list of binlogs follows writes, rotations, purges and clones', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'binlog-list-'));
@@ -21,4 +23,23 @@ test('the list of binlogs follows writes, rotations, purges and clones', async (
   assert.deepEqual(await sizes([2, 3, 4], [2, 3, 4]), [8, 6, 8]);
   assert.deepEqual(await sizes([2], []), [8]);
   assert.deepEqual(await sizes([], []), []);
+});
+
+test('the transactions of a closed file are found from little more than two headers', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'binlog-list-'));
+  t.after(() => rm(folder, { recursive: true }));
+  // Each header has 16 kB, which takes several reads.
+  const gaps = Array.from({ length: 1_000 }, (_, n) => [2 * n + 1, 2 * n + 1]);
+  for (const [n, intervals] of [gaps, [...gaps, [5_000, 6_000]]].entries()) {
+    const log = new LogBuilder().format().previous([{ uuid: UUID, intervals }]);
+    await writeFile(join(folder, `binlog.${n}`), log.event(30, Buffer.alloc(2 ** 21)).bytes);
+  }
+  await writeFile(join(folder, BINLOG_INDEX), './binlog.0\n./binlog.1\n');
+  const binlogs = new BinlogFiles(folder, BINLOG_INDEX);
+  const files = await binlogs.list();
+  await using handle = await open(join(folder, BINLOG_INDEX));
+  const { mock } = t.mock.method(Object.getPrototypeOf(handle), 'read');
+  assert.equal(formatGtidSet(await binlogs.gtidsOf(...files)), `${UUID}:5000-6000`);
+  const bytes = mock.calls.reduce((sum, call) => sum + call.arguments[2], 0);
+  assert.ok(bytes > 32_000 && bytes < 64_000, `${bytes} bytes were read`);
 });
