@@ -110,9 +110,12 @@ export class DemoCluster {
     return { ...found, local: found.local };
   }
 
-  /** Names of the members that are not primary, in order. */
+  /** Names of the members that are not primary, in order. The status names no primary during a pause. */
   async replicas(): Promise<readonly string[]> {
-    const { primary, members } = await this.status();
+    const { primary, members } = await this.eventually('the status names a primary', async () => {
+      const status = await this.status();
+      return status.primary !== undefined && status;
+    });
     return (members ?? []).map((m) => m.name).filter((name) => name !== primary);
   }
 
