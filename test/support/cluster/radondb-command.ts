@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { containsGtids, type GtidSet, type MysqlCluster, parseGtidSet } from '@radondb/api';
+import { containsGtids, type MysqlCluster, parseGtidSet } from '@radondb/api';
 import { runCli } from '../../../cli/test/run-cli.ts';
 import { keepLogs } from '../../chaos/save-logs.ts';
 import { CleanUpGuard } from '../machine/clean-up-guard.ts';
@@ -125,28 +125,30 @@ export class DemoCluster {
     ).trim();
   }
 
-  /**
-   * Waits until all members are ready and have executed the same transactions. They report at
-   * different moments, so beside a writer it is enough that each has passed an earlier state of all.
-   */
+  /** Until all members are there and have executed the same. */
   async whole(deadlineMs = 120_000): Promise<void> {
-    let earlier: GtidSet[] | undefined;
     await this.eventually(
       'all members, equal',
       async () => {
-        const { readyMembers, replicas, members = [] } = await this.status();
-        if (readyMembers !== `${replicas}/${replicas}`) {
-          earlier = undefined;
-          return false;
-        }
-        const sets = members.map((m) => parseGtidSet(m.gtidExecuted ?? ''));
-        earlier ??= sets;
-        const hasPassed = (now) =>
-          earlier.every((it) => containsGtids(now, it) && !containsGtids(it, now));
-        return new Set(sets.map(String)).size === 1 || sets.every(hasPassed);
+        const { readyMembers, replicas, members } = await this.status();
+        const sets = new Set(
+          (members ?? []).map((m) => String(parseGtidSet(m.gtidExecuted ?? ''))),
+        );
+        return readyMembers === `${replicas}/${replicas}` && sets.size === 1;
       },
       deadlineMs,
     );
+  }
+
+  /** Replaces `whole` beside a writer, because the members report at different moments. */
+  async caughtUp(deadlineMs = 120_000): Promise<void> {
+    const executed = parseGtidSet((await this.sql('SELECT @@gtid_executed')).replaceAll('\\n', ''));
+    const hasAll = (it) => containsGtids(parseGtidSet(it.gtidExecuted ?? ''), executed);
+    const isCaughtUp = async () => {
+      const { readyMembers, replicas, members } = await this.status();
+      return readyMembers === `${replicas}/${replicas}` && members.every(hasAll);
+    };
+    await this.eventually('all members have caught up', isCaughtUp, deadlineMs);
   }
 
   readonly eventually = waiting({

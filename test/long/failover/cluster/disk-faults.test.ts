@@ -95,7 +95,7 @@ test('writes continue when a volume hangs, with the production settings', { skip
       await writer.writes(100);
       t.diagnostic(`a hung ${role} paused writes for ${writer.measure().longestStallMs} ms`);
       volumes[name].thaw();
-      await demo.whole();
+      await demo.caughtUp();
     }
   } finally {
     for (const volume of Object.values(volumes)) volume.thaw();

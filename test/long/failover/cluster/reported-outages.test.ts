@@ -69,7 +69,7 @@ describe('what the cluster reports is what a client saw', () => {
     t: TestContext,
     fault: (primary: Local, replicas: readonly Local[]) => Promise<void>,
   ): Promise<Status> {
-    await demo.whole();
+    await demo.caughtUp();
     await steady();
     const { members = [] } = await demo.status();
     const localsOf = (role: string): Local[] =>
@@ -142,7 +142,7 @@ describe('what the cluster reports is what a client saw', () => {
   });
 
   it('a requested stop and start is no failover', async (t) => {
-    await demo.whole();
+    await demo.caughtUp();
     const { lastFailover } = await demo.status();
     const status = await compare(t, async () => {
       await demo.ok('down');
