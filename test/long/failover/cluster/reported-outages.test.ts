@@ -189,11 +189,15 @@ describe('what the cluster reports is what a client saw', () => {
         () => sleep(3_000),
       ),
     );
-    for (const command of [['status'], ['explain'], ['top', '--since', '1h']])
-      assert.match(
-        await demo.read(...command, 'demo'),
-        /ms without writes.*demo-\d lost its lease/,
-      );
+    const interruption = /ms without writes.*demo-\d lost its lease/;
+    assert.match(await demo.read('status', 'demo'), interruption);
+    // On a laptop, `status` asks the agents. The other commands read the stored status, which is later.
+    await demo.eventually(
+      'the interruption in the stored status',
+      async () => interruption.test(await demo.read('explain', 'demo')),
+      15_000,
+    );
+    assert.match(await demo.read('top', '--since', '1h', 'demo'), interruption);
   });
 
   it('a freeze that is shorter than the failover delay', async (t) => {
