@@ -5,6 +5,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { processesOf } from '../e2e/pod-processes.ts';
+import { until } from '../e2e/production-sample.ts';
 import type { NodeCluster } from './cluster.ts';
 import { applyTo } from './control-plane.ts';
 import { ok } from './operator.ts';
@@ -39,7 +40,10 @@ export async function installSnapshotApi(nodes: NodeCluster): Promise<void> {
     },
   };
   await applyTo(nodes.kubectl, join(nodes.folder, 'snapshot-api.json'), [definition]);
-  await ok(nodes, ['wait', `crd/${name}`, '--for=condition=Established']);
+  // `kubectl wait` fails at once if a new CRD has no conditions yet.
+  await until('the CRD is established', () =>
+    ok(nodes, ['wait', `crd/${name}`, '--for=condition=Established']),
+  );
 }
 
 /** The folder with the files of a snapshot, or null while there is no such snapshot that is ready. */

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { LOCAL_STORE } from '@radondb/api';
-import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { generateIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import type { LoopbackNetwork } from '../chaos/network.ts';
 import type { Random } from '../checker/random.ts';
 import type { Json } from '../integration/controller/api-call.ts';
@@ -107,7 +107,9 @@ export class Stage {
       backup.store = { s3: { ...this.minio.settings.s3, credentialsSecret: 's3' } };
     }
     if (isEncrypted) {
-      const identity = await generateIdentity();
+      // 0.6.0 refuses post-quantum recipients.
+      const generate = kind === 'operator-upgrade' ? generateX25519Identity : generateIdentity;
+      const identity = await generate();
       const recipients = [await identityToRecipient(identity)];
       this.#secrets.age = { identity };
       backup.encryption = { recipients, identitySecret: 'age' };
