@@ -4,8 +4,8 @@
  */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { untilEstablished } from '../e2e/gitops/tool.ts';
 import { processesOf } from '../e2e/pod-processes.ts';
-import { until } from '../e2e/production-sample.ts';
 import type { NodeCluster } from './cluster.ts';
 import { applyTo } from './control-plane.ts';
 import { ok } from './operator.ts';
@@ -40,10 +40,7 @@ export async function installSnapshotApi(nodes: NodeCluster): Promise<void> {
     },
   };
   await applyTo(nodes.kubectl, join(nodes.folder, 'snapshot-api.json'), [definition]);
-  // `kubectl wait` fails at once if a new CRD has no conditions yet.
-  await until('the CRD is established', () =>
-    ok(nodes, ['wait', `crd/${name}`, '--for=condition=Established']),
-  );
+  await untilEstablished(nodes);
 }
 
 /** The folder with the files of a snapshot, or null while there is no such snapshot that is ready. */
