@@ -2,32 +2,13 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { freeBase } from './free-ports.ts';
 
 const MAIN = path.join(import.meta.dirname, '../../examples/key-value/main.ts');
 const DEADLINE_MS = 30_000;
-
-/** A base such that the next three ports are free. */
-async function freeBase(): Promise<number> {
-  for (;;) {
-    const servers = Array.from({ length: 4 }, () => net.createServer());
-    const [first, ...others] = servers;
-    first!.listen(0, '127.0.0.1');
-    await once(first!, 'listening');
-    const base = (first!.address() as net.AddressInfo).port;
-    const taken = await Promise.allSettled(
-      others.map(async (server, i) => {
-        server.listen(base + 1 + i, '127.0.0.1');
-        await once(server, 'listening');
-      }),
-    );
-    await Promise.all(servers.map((server) => new Promise((done) => server.close(done))));
-    if (taken.every(({ status }) => status === 'fulfilled')) return base;
-  }
-}
 
 class Store {
   readonly #children = new Map<number, ChildProcess>();
@@ -41,7 +22,8 @@ class Store {
 
   static async start(t: TestContext): Promise<Store> {
     const root = await mkdtemp(path.join(tmpdir(), 'raft-kv-'));
-    const store = new Store(root, { raft: await freeBase(), http: await freeBase() });
+    const base = await freeBase();
+    const store = new Store(root, { raft: base, http: base + 3 });
     t.after(async () => {
       await Promise.all([...store.#children.keys()].map((id) => store.kill(id)));
       await rm(root, { recursive: true, force: true });
@@ -64,7 +46,8 @@ class Store {
       },
     );
     this.#children.set(id, child);
-    await once(child.stdout!, 'data');
+    await once(child.stdout!, 'readable');
+    assert.notEqual(child.stdout!.read(), null, `node ${id} ended before it was ready`);
   }
 
   async kill(id: number): Promise<void> {

@@ -4,11 +4,11 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import net from 'node:net';
 import path from 'node:path';
 import { before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { until } from '../driver/cluster.ts';
+import { freeBase } from './free-ports.ts';
 
 const run = promisify(execFile);
 const README = readFileSync(path.join(import.meta.dirname, '../../README.md'), 'utf8');
@@ -51,10 +51,8 @@ export function describeReadmeExamples(project: () => string): void {
 }
 
 async function killAndRestartLeader(t, cwd: string): Promise<void> {
-  const servers = [1, 2, 3].map(() => net.createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const env = { ...process.env, PORTS: servers.map((server) => server.address().port).join() };
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  const base = await freeBase();
+  const env = { ...process.env, PORTS: [1, 2, 3].map((id) => base + id).join() };
   const all = [];
   const start = (id) => {
     const args = ['counter.mjs', `${id}`];
