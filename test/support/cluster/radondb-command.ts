@@ -110,12 +110,21 @@ export class DemoCluster {
     return { ...found, local: found.local };
   }
 
-  /** Names of the members that are not primary, in order. The status names no primary during a pause. */
-  async replicas(): Promise<readonly string[]> {
-    const { primary, members } = await this.eventually('the status names a primary', async () => {
+  /** The next status that names a primary. A status names none while mysqld is paused for a lease. */
+  async statusWithPrimary(): Promise<Status> {
+    return await this.eventually('the status names a primary', async () => {
       const status = await this.status();
       return status.primary !== undefined && status;
     });
+  }
+
+  async primary() {
+    return await this.member((await this.statusWithPrimary()).primary);
+  }
+
+  /** Names of the members that are not primary, in order. */
+  async replicas(): Promise<readonly string[]> {
+    const { primary, members } = await this.statusWithPrimary();
     return (members ?? []).map((m) => m.name).filter((name) => name !== primary);
   }
 

@@ -39,7 +39,7 @@ describe('an administrator of a cluster', { skip: 'reason' in found && found.rea
     });
   }
   async function failOver(sql = 'DO 1', user = 'dba'): Promise<void> {
-    const { epoch, primary } = await demo.status();
+    const { epoch, primary } = await demo.statusWithPrimary();
     const { local } = await demo.member(primary!);
     await run(user, sql);
     process.kill(local.mysqldPid, 'SIGKILL');

@@ -109,7 +109,7 @@ test('a self-signed certificate, and then one from a CA', { skip }, async (whole
       await writer.writes(10);
       assert.deepEqual([...writer.errors], []);
 
-      const { primary, epoch } = await demo.status();
+      const { primary, epoch } = await demo.statusWithPrimary();
       const { agentPid, mysqldPid } = (await demo.member(primary)).local;
       process.kill(mysqldPid, 'SIGKILL');
       process.kill(agentPid, 'SIGKILL');

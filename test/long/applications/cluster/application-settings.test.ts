@@ -105,7 +105,7 @@ describe('what applications ask for', { skip: 'reason' in found && found.reason 
     await objects.patch(MYSQL_CLUSTERS, 'demo', {
       spec: { mysql: { config: { disabled_storage_engines: null } } },
     });
-    const first = await demo.member((await demo.status()).primary!);
+    const first = await demo.primary();
     await demo.eventually(
       'the last restart',
       async () => {
@@ -115,7 +115,7 @@ describe('what applications ask for', { skip: 'reason' in found && found.reason 
       { retry: true, withinMs: 180_000 },
     );
     await demo.whole();
-    process.kill((await demo.member((await demo.status()).primary!)).local.mysqldPid, 'SIGKILL');
+    process.kill((await demo.primary()).local.mysqldPid, 'SIGKILL');
     await demo.eventually('a write', () => run('REPLACE INTO words VALUES (8)'), { retry: true });
     assert.equal(await run('TABLE words'), '7,8');
     assert.equal(await run('SELECT CONCAT(at, day) FROM zero'), '0000-00-00 00:00:002020-00-00');

@@ -74,7 +74,7 @@ describe('real installers', { skip }, () => {
 
   it('the primary fails while the applications run', async () => {
     await demo.whole();
-    const { primary } = await demo.status();
+    const { primary } = await demo.statusWithPrimary();
     const { agentPid, mysqldPid } = (await demo.member(primary)).local;
     for (const pid of [mysqldPid, agentPid]) process.kill(pid, 'SIGKILL');
     await demo.eventually(

@@ -63,7 +63,7 @@ test('the archive survives an outage of its store', { skip: found.reason ?? fals
     await demo.sql(LARGE_WRITES);
     await hasReason('Archiving', 'ArchiveFailing');
     assert.match((await conditionOf('Archiving'))!.message, /backup volume .* does not exist/);
-    const { primary, epoch } = await demo.status();
+    const { primary, epoch } = await demo.statusWithPrimary();
     process.kill((await demo.member(primary!)).local.mysqldPid!, 'SIGKILL');
     await demo.eventually('a failover', async () => (await demo.status()).epoch! > epoch!);
     await demo.whole();

@@ -77,7 +77,7 @@ describe('a backup Job in a cluster', {
 
   it('completes after a failover, at the latest in its next attempt', async () => {
     await demo.whole();
-    const { mysqldPid } = (await demo.member((await demo.status()).primary)).local;
+    const { mysqldPid } = (await demo.primary()).local;
     const { done } = await slowlyCloning('fourth', 8);
     process.kill(mysqldPid, 'SIGKILL');
     // A donor that is promoted closes its connections, including that of the clone.

@@ -62,8 +62,7 @@ test('consumers get every row through switchovers and a crash', { skip }, async 
     await go.until(`row ${last}`, (it) => it.table === 'steady' && it.after.n === last);
   }
   const switchover = () => demo.ok('switchover', 'demo');
-  const crash = async () =>
-    process.kill((await demo.member((await demo.status()).primary)).local.mysqldPid, 'SIGKILL');
+  const crash = async () => process.kill((await demo.primary()).local.mysqldPid, 'SIGKILL');
   for (const step of [switchover, switchover, crash]) {
     await step();
     await delivered();

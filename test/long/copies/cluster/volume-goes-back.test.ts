@@ -32,7 +32,7 @@ describe('a volume that goes back in time', () => {
   let demo: DemoCluster;
   let writer: SteadyWriter;
   const up = () => demo.ok('up', '--detach', '--timeout', '220s');
-  const primary = async () => await demo.member((await demo.status()).primary ?? '');
+  const primary = async () => await demo.primary();
   const replica = async (n = 0) => await demo.member((await demo.replicas())[n]!);
 
   before(async () => {

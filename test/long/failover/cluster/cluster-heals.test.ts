@@ -36,7 +36,7 @@ describe('a cluster of three heals by itself', { skip }, () => {
       async () => Number(await demo.sql('select count(*) from shop.ticks')) > 0,
     );
     await demo.ok('switchover', 'demo');
-    const { primary } = await demo.status();
+    const { primary } = await demo.statusWithPrimary();
     const [host = ''] = String((await demo.member(primary ?? '')).local.mysqlAddress).split(':');
     await demo.eventually(
       'a tick on the new primary',

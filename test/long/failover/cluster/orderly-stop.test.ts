@@ -136,7 +136,7 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
   });
 
   it('of only the primary does not hold up the failover for its upload', async (t) => {
-    const { primary } = await demo.status();
+    const { primary } = await demo.statusWithPrimary();
     const { local } = await demo.member(primary);
     const warnings = () => timesLogged(primary, 'archive is incomplete');
     const before = await warnings();

@@ -28,7 +28,7 @@ describe('both replicas of three members', { skip }, () => {
     await demo?.close();
   });
 
-  const primary = async () => await demo.member((await demo.status()).primary);
+  const primary = async () => await demo.primary();
   const replicas = async () => Promise.all((await demo.replicas()).map((it) => demo.member(it)));
   const isReady = async () => (await demo.status()).readyMembers === '3/3';
   const connect = async ({ local }) =>

@@ -232,7 +232,7 @@ describe('an import on several connections', { skip: 'reason' in mysqld && mysql
 
   it('says what was loaded before a failover, and what is unknown', async (t) => {
     await demo.whole();
-    const { local } = await demo.member((await demo.status()).primary);
+    const { local } = await demo.primary();
     const { child, ended } = start('failed', dump(tables(400)));
     t.after(() => child.kill('SIGKILL'));
     await demo.eventually('some tables', async () => (await tablesOf('failed')).length > 10);

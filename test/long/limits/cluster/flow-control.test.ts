@@ -88,7 +88,7 @@ describe('replicas that do not keep up', { skip }, () => {
     await client.query('CREATE TABLE keyless (a INT, b VARCHAR(100))');
     await client.query(`INSERT INTO keyless ${numbers(100_000)} SELECT i, REPEAT('x', 80) FROM s`);
     await demo.whole();
-    const { primary } = await demo.status();
+    const { primary } = await demo.statusWithPrimary();
     const { local } = await demo.member(primary);
     const writer = await steadyWriter(login);
     try {

@@ -29,7 +29,7 @@ async function aMachine(t, sources: (image: string) => string) {
 
 test('a cluster runs from an image, without any library of the host', { skip }, async (t) => {
   const { demo, env } = await aMachine(t, (image) => image);
-  const { local } = await demo.member((await demo.status()).primary);
+  const { local } = await demo.primary();
   const libraries = readFileSync(`/proc/${local.mysqldPid}/maps`, 'utf8').match(/\/\S+\.so\b/g);
   assert.ok(libraries.some((it) => it.endsWith('/usr/lib64/mysql/plugin/mysql_clone.so')));
   const own = [env.XDG_CACHE_HOME, demo.folder];

@@ -189,7 +189,7 @@ describe('diagnosis', () => {
   });
 
   it('lists and closes sessions at max_connections', async (t) => {
-    const { primary } = await demo.status();
+    const { primary } = await demo.statusWithPrimary();
     const port = (await demo.member(primary)).local.mysqlPort;
     await assert.rejects(
       async () => {

@@ -203,7 +203,7 @@ describe('the standalone proxy', { skip }, () => {
 
   it('stays ready through a failover', async () => {
     await demo.whole();
-    const { primary, epoch } = await demo.status();
+    const { primary, epoch } = await demo.statusWithPrimary();
     process.kill((await demo.member(primary)).local.mysqldPid, 'SIGKILL');
     const answers = new Set();
     await demo.eventually('a new epoch', async () => {

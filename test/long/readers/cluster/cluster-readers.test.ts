@@ -137,7 +137,7 @@ describe('readers beside three voters', { skip }, () => {
   });
 
   it('follows the new primary after a failover', async () => {
-    const { primary = '', epoch = 0 } = await demo.status();
+    const { primary = '', epoch = 0 } = await demo.statusWithPrimary();
     process.kill((await demo.member(primary)).local.mysqldPid ?? 0, 'SIGKILL');
     await demo.eventually('another epoch', async () => ((await demo.status()).epoch ?? 0) > epoch);
     assert.notEqual((await demo.status()).primary, READER);
@@ -175,7 +175,7 @@ describe('readers beside three voters', { skip }, () => {
   });
 
   it('stays late through a failover: what it has not applied yet is kept or sent again', async () => {
-    const { primary = '', epoch = 0 } = await demo.status();
+    const { primary = '', epoch = 0 } = await demo.statusWithPrimary();
     process.kill((await demo.member(primary)).local.mysqldPid ?? 0, 'SIGKILL');
     await demo.eventually('another epoch', async () => ((await demo.status()).epoch ?? 0) > epoch);
     await declare({ replicas: 1 }, '4/4');

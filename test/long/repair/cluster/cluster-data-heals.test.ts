@@ -210,7 +210,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
   it('a primary whose recovery loses an XA transaction that the others have takes a clone (docs/design/mysql-facts.md)', async () => {
     // What was committed last is lost only when nothing has written InnoDB's log since.
     for (let round = 0; round < 5; round += 1) {
-      const { primary = '', epoch } = await demo.status();
+      const { primary = '', epoch } = await demo.statusWithPrimary();
       const { local } = await demo.member(primary);
       const client = await adminOf(demo, primary, String(local.mysqlAddress));
       for (const xid of [`'x${round}','',3`, `'longer${round}','',1`]) {

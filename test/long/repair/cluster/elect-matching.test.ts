@@ -26,7 +26,7 @@ test('a failover avoids a replica that differs, although it is ahead of the othe
   await demo.ok('switchover', 'demo');
   await demo.whole();
   assert.match((await demo.run('verify', 'demo', '--load', '100')).err, /differs/);
-  const { primary, epoch } = await demo.status();
+  const { primary, epoch } = await demo.statusWithPrimary();
   const { mysqldPid } = (await demo.member(primary)).local;
   const source = await connect(primary);
   const behind = await connect((await demo.replicas()).find((it) => it !== wrong));

@@ -66,7 +66,7 @@ describe('appliers that stop at one transaction', { skip }, () => {
 
   it('keep the writes in their relay logs when the primary is lost first', async () => {
     await demo.whole();
-    const { local } = await demo.member((await demo.status()).primary);
+    const { local } = await demo.primary();
     await demo.sql(stopAppliers(2));
     await bothStopped();
     // A killed member would be restarted; a frozen one stays away.

@@ -81,7 +81,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await demo.sql(`CREATE TABLE ledger.large (id SERIAL PRIMARY KEY, v CHAR(200));
       INSERT INTO ledger.large (v) SELECT SHA2(a.id, 512) FROM ledger.account a, ledger.account b WHERE b.id < 40`);
     await demo.whole();
-    const { primary } = await demo.status();
+    const { primary } = await demo.statusWithPrimary();
     const { local } = await demo.member(primary);
     const admin = await adminOf(demo, primary, local.mysqlAddress);
     const verifying = demo.run('verify', 'demo', '--load', '10');
@@ -121,7 +121,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
   });
 
   it('compares a table at once that has gained its primary key, and rebuilds nothing if another differs', async (t) => {
-    const { primary } = await demo.status();
+    const { primary } = await demo.statusWithPrimary();
     const admin = await adminOf(demo, primary, (await demo.member(primary)).local.mysqlAddress);
     await admin.query('SET sql_log_bin = 0');
     await admin.query('UPDATE ledger.account SET flag = 9 WHERE id = 150');

@@ -60,7 +60,7 @@ describe('spec.ha', { skip }, () => {
   });
 
   it('failover.enabled: false brings back the same primary, and nobody else', async () => {
-    const { primary = '', epoch = 0 } = await demo.status();
+    const { primary = '', epoch = 0 } = await demo.statusWithPrimary();
     process.kill((await demo.member(primary)).local.mysqldPid ?? 0, 'SIGKILL');
     await demo.eventually('it is back', async () => {
       const now = await demo.status();

@@ -63,7 +63,7 @@ describe('the history of a row', { skip: 'reason' in found && found.reason }, ()
       work(STATEMENTS / 2),
     ]);
     await demo.whole(300_000);
-    const { primary, epoch } = await demo.status();
+    const { primary, epoch } = await demo.statusWithPrimary();
     const { agentPid, mysqldPid } = (await demo.member(primary)).local;
     for (const pid of [agentPid, mysqldPid]) process.kill(pid, 'SIGKILL');
     await demo.eventually('a failover', async () => (await demo.status()).epoch > epoch);

@@ -37,7 +37,7 @@ describe('the advice of radondb undo', { skip: 'reason' in found && found.reason
   };
   /** @param isAdmin on the primary, past the proxy */
   const session = async (work, isAdmin = false) => {
-    const { name, local } = await demo.member((await demo.status()).primary);
+    const { name, local } = await demo.primary();
     const client = await (isAdmin
       ? adminOf(demo, name, local.mysqlAddress)
       : connectMysql(await demo.login()));

@@ -163,7 +163,7 @@ export async function largeTable(t: TestContext, endpoint: 'binlog' | 'write', e
 
     async killPrimary(copy: string): Promise<void> {
       assert.ok((await sinceFailoverMs()) > SETTLED_MS, 'The copy has caused a failover');
-      const { local } = await demo.member((await demo.status()).primary);
+      const { local } = await demo.primary();
       const [last] = await sql(
         `SELECT COUNT(*) AS n FROM ${copy} WHERE id BETWEEN ${ROWS - 99} AND ${ROWS}`,
       );

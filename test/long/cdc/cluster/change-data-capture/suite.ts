@@ -208,7 +208,7 @@ export async function describeClients(series: '8.4' | '9.7') {
     });
 
     it('continue after a failover', async () => {
-      const { primary } = await demo.status();
+      const { primary } = await demo.statusWithPrimary();
       const { agentPid, mysqldPid } = (await demo.member(primary)).local;
       for (const pid of [mysqldPid, agentPid]) process.kill(pid, 'SIGKILL');
       const hasMoved = async () => ![primary, undefined].includes((await demo.status()).primary);

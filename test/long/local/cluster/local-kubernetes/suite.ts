@@ -160,7 +160,7 @@ export function describeLocalKubernetes({ name, skip, up, more }: LocalKubernete
     });
 
     it('fails over with API, webhook and controller stopped', async () => {
-      const { primary } = await demo.status();
+      const { primary } = await demo.statusWithPrimary();
       const { local } = await demo.member(primary ?? '');
       const stopped = await planes();
       for (const pid of stopped) process.kill(pid, 'SIGSTOP');
